@@ -235,6 +235,65 @@ groups:
           summary: A queue in group {{ $labels.group }} has been paused since a restore; the doctor names it.
           runbook_url: docs/runbooks.md#paused-queues
 
+  - name: meridian-topics
+    rules:
+      - alert: MeridianSegmentsUnavailable
+        expr: meridian_segments_unavailable > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: No node has sent the missing segments of group {{ $labels.group }} to {{ $labels.instance }}.
+          runbook_url: docs/runbooks.md#missing-segments
+      # A large repair takes hours, so only one whose remainder does not shrink is reported.
+      - alert: MeridianSegmentRepairStuck
+        expr: >-
+          meridian_segments_missing_bytes > 0
+          and delta(meridian_segments_missing_bytes[15m]) > -1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The repair of group {{ $labels.group }} on {{ $labels.instance }} is not catching up.
+          runbook_url: docs/runbooks.md#missing-segments
+      - alert: MeridianSegmentsDamaged
+        expr: increase(meridian_segments_damaged_ranges_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A segment file of group {{ $labels.group }} on {{ $labels.instance }} was damaged; check its disk.
+          runbook_url: docs/runbooks.md#missing-segments
+      - alert: MeridianSegmentWritesStall
+        expr: meridian_segments_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A replica on {{ $labels.instance }} applies no entries, because it cannot write a segment.
+          runbook_url: docs/runbooks.md#unwritable-segments
+      - alert: MeridianCompactionFails
+        expr: increase(meridian_compaction_failures_total[10m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Log compaction keeps failing on {{ $labels.instance }}; see the node's log.
+          runbook_url: docs/runbooks.md#failing-compaction
+      - alert: MeridianTopicDiskQuota
+        expr: >-
+          max by (cluster, group) (meridian_topics_full_databases * on (job, instance) group_left (cluster) meridian_node)
+          > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The topics of a database in group {{ $labels.group }} use 90 % of its disk quota.
+          runbook_url: docs/runbooks.md#full-topics
+      - alert: MeridianKafkaRequestsFail
+        expr: >-
+          rate(meridian_kafka_responses_total{
+            error=~"KAFKA_STORAGE_ERROR|REQUEST_TIMED_OUT|UNKNOWN_SERVER_ERROR|COORDINATOR_NOT_AVAILABLE"
+          }[2m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.api }} requests to {{ $labels.instance }} keep failing with {{ $labels.error }}."
+          runbook_url: docs/runbooks.md#kafka-errors
+
   # These never fire without backups, because the metrics are absent then.
   - name: meridian-backups
     rules:

@@ -440,3 +440,103 @@ tests:
             exp_annotations:
               summary: A queue in group us/0 has been paused since a restore; the doctor names it.
               runbook_url: docs/runbooks.md#paused-queues
+
+  - name: a segment stays unavailable, on b only while a node restarts
+    input_series:
+      - {series: 'meridian_segments_unavailable{instance="a", group="us/0"}', values: 1x15}
+      - {series: 'meridian_segments_unavailable{instance="b", group="us/0"}', values: 1x3 0x12}
+    alert_rule_test:
+      - {alertname: MeridianSegmentsUnavailable, eval_time: 9m, exp_alerts: []}
+      - alertname: MeridianSegmentsUnavailable
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, group: us/0}
+            exp_annotations:
+              summary: No node has sent the missing segments of group us/0 to a.
+              runbook_url: docs/runbooks.md#missing-segments
+
+  - name: a repair stands still, and that of b progresses
+    input_series:
+      - {series: 'meridian_segments_missing_bytes{instance="a", group="us/0"}', values: 5000x40}
+      - {series: 'meridian_segments_missing_bytes{instance="b", group="us/0"}', values: 5000-100x40}
+    alert_rule_test:
+      - {alertname: MeridianSegmentRepairStuck, eval_time: 29m, exp_alerts: []}
+      - alertname: MeridianSegmentRepairStuck
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, group: us/0}
+            exp_annotations:
+              summary: The repair of group us/0 on a is not catching up.
+              runbook_url: docs/runbooks.md#missing-segments
+
+  - name: a segment file is damaged
+    input_series:
+      - {series: 'meridian_segments_damaged_ranges_total{instance="a", group="us/0"}', values: 0x5 1x5}
+      - {series: 'meridian_segments_damaged_ranges_total{instance="b", group="us/0"}', values: 1x10}
+    alert_rule_test:
+      - {alertname: MeridianSegmentsDamaged, eval_time: 5m, exp_alerts: []}
+      - alertname: MeridianSegmentsDamaged
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, group: us/0}
+            exp_annotations:
+              summary: A segment file of group us/0 on a was damaged; check its disk.
+              runbook_url: docs/runbooks.md#missing-segments
+
+  - name: segment writes stall, on b only briefly
+    input_series:
+      - {series: 'meridian_segments_stalled{instance="a"}', values: 0 1x5}
+      - {series: 'meridian_segments_stalled{instance="b"}', values: 0 1 0x4}
+    alert_rule_test:
+      - {alertname: MeridianSegmentWritesStall, eval_time: 1m, exp_alerts: []}
+      - alertname: MeridianSegmentWritesStall
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: A replica on a applies no entries, because it cannot write a segment.
+              runbook_url: docs/runbooks.md#unwritable-segments
+
+  - name: compaction fails repeatedly, on b only once
+    input_series:
+      - {series: 'meridian_compaction_failures_total{instance="a"}', values: 0+1x40}
+      - {series: 'meridian_compaction_failures_total{instance="b"}', values: 0 1x40}
+    alert_rule_test:
+      - {alertname: MeridianCompactionFails, eval_time: 29m, exp_alerts: []}
+      - alertname: MeridianCompactionFails
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: Log compaction keeps failing on a; see the node's log.
+              runbook_url: docs/runbooks.md#failing-compaction
+
+  - name: a database is near its disk quota
+    input_series:
+      - {series: 'meridian_node{instance="a", cluster="shop", region="us", node="a"}', values: 1x20}
+      - {series: 'meridian_topics_full_databases{instance="a", group="us/0"}', values: 1x20}
+      - {series: 'meridian_topics_full_databases{instance="a", group="us/1"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: MeridianTopicDiskQuota, eval_time: 14m, exp_alerts: []}
+      - alertname: MeridianTopicDiskQuota
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, group: us/0}
+            exp_annotations:
+              summary: The topics of a database in group us/0 use 90 % of its disk quota.
+              runbook_url: docs/runbooks.md#full-topics
+
+  - name: Kafka requests time out, and on b fail through their client's fault
+    input_series:
+      - series: 'meridian_kafka_responses_total{instance="a", api="Produce", error="REQUEST_TIMED_OUT"}'
+        values: 0+5x15
+      - {series: 'meridian_kafka_responses_total{instance="b", api="Produce", error="INVALID_RECORD"}', values: 0+5x15}
+    alert_rule_test:
+      - {alertname: MeridianKafkaRequestsFail, eval_time: 9m, exp_alerts: []}
+      - alertname: MeridianKafkaRequestsFail
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, api: Produce, error: REQUEST_TIMED_OUT}
+            exp_annotations:
+              summary: Produce requests to a keep failing with REQUEST_TIMED_OUT.
+              runbook_url: docs/runbooks.md#kafka-errors

@@ -42,6 +42,8 @@ class RunningPodsIT {
     /** The prefix of the metrics that exist only when backups are configured. */
     private static final String BACKUPS = "meridian_backup_";
 
+    private static final Pattern KAFKA_CLIENTS = Pattern.compile("meridian_(kafka|database_topic|database_consumer)_");
+
     @TempDir
     private static Path folder;
 
@@ -254,6 +256,8 @@ class RunningPodsIT {
                     .replace("unless", "and"));
         }
         all.removeIf(expression -> expression.contains(BACKUPS));
+        // These have series only once Kafka clients have come; TopicUsageIT checks their names.
+        all.removeIf(expression -> KAFKA_CLIENTS.matcher(expression).find());
         assertThat(all).hasSizeGreaterThan(60);
         return all;
     }

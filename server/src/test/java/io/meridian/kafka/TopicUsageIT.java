@@ -15,6 +15,7 @@ import io.meridian.server.testing.Tenants.Tenant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the clients of topics are billed for, and the quotas of a managed database. */
+/** The usage, quotas and metrics of a managed database's topics. */
 @Tag("long")
 class TopicUsageIT {
     @RegisterExtension
@@ -120,6 +121,51 @@ class TopicUsageIT {
             var _ = raw.call(describe, 5, DescribeGroupsResponseData.class);
             return budgets.throttled().stream().anyMatch(throttled -> throttled.database() == tenant.id());
         });
+    }
+
+    @Test
+    void theTenantAndTheOperatorSeeRecordsDiskAndLag() {
+        var _ = partition.produce(batchAt(1, 2, 3));
+        var _ = partition.fetch(0);
+        var _ = partition.at(7).fetch(0);
+        assertThat(commit(1)).isEqualTo(Errors.NONE);
+        limit("'topic_disk_bytes':1024");
+        String database = "{database=\"" + tenant.name() + "\"";
+        Await.until(
+                "the quota is shown",
+                () -> nodeMetrics().contains("meridian_database_topic_disk_max_bytes" + database + "} 1024.0"));
+
+        assertThat(get(kafka.cluster().restUrl(KafkaFixture.NODE) + "/-/metrics", tenant.readOnlyToken()))
+                .contains(
+                        "meridian_tenant_topic_records_total" + database + ",event=\"produced\"} 3.0",
+                        "meridian_tenant_topic_partitions" + database + "} 2.0",
+                        "meridian_tenant_topic_disk_limit_bytes" + database + "} 1024.0",
+                        "meridian_tenant_consumer_lag_records{consumer_group=\"simple\"," + database.substring(1)
+                                + "} 2.0",
+                        "meridian_tenant_complete" + database + "} 1.0");
+        String page = nodeMetrics();
+        assertThat(page)
+                .contains(
+                        "meridian_database_consumer_lag_records" + database + "} 2.0", "meridian_segments_stalled 0.0");
+        for (String series : List.of(
+                "kafka_connections",
+                "kafka_responses_total{api=\"Fetch\",error=\"UNKNOWN_TOPIC_OR_PARTITION\"}",
+                "kafka_request_duration_seconds_count{api=\"Produce\"}",
+                "topics_consumed_records_total",
+                "topics_produced_records_total{group=\"topics/0\"}",
+                "topics_disk_bytes{group=\"topics/0\"}")) {
+            assertThat(page).containsPattern("meridian_" + Pattern.quote(series) + " [1-9]");
+        }
+    }
+
+    private String nodeMetrics() {
+        return get(kafka.cluster().adminUrl(KafkaFixture.NODE) + "/metrics", "");
+    }
+
+    private static String get(String url, String token) {
+        return new KafkaRest(url, token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token))
+                .get("")
+                .text();
     }
 
     private Errors commit(long offset) {

@@ -2,8 +2,10 @@
 package io.meridian.control.usage;
 
 import io.meridian.control.common.ControlException;
+import io.meridian.engine.topic.group.ReadGroups;
 import io.meridian.metadata.Database;
 import java.time.YearMonth;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -66,5 +68,14 @@ public final class ClusterStatistics {
                 recorded.map(usage -> usage.withUnreported(answers.replies(), today)),
                 problem,
                 TimeSeries.merge(answers, period, nowMillis));
+    }
+
+    /**
+     * A database's first consumer groups with their lag; none unless it has had records recently.
+     *
+     * @throws ControlException if its group does not answer
+     */
+    public List<ReadGroups.Summary> consumerGroups(Database database, DatabaseUsage usage) {
+        return usage.topics().hasRecentRecords(reader.nowMillis()) ? reader.consumerGroups(database) : List.of();
     }
 }

@@ -10,8 +10,11 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.family.connection.UsageCommands;
+import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.topic.group.ReadGroups;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.usage.TopicUsage;
@@ -99,6 +102,17 @@ public final class UsageReader {
         List<DatabaseUsage> one = new ArrayList<>();
         readAll(List.of(database), firstDay, lastDay, (_, usage) -> one.add(usage));
         return one.getFirst();
+    }
+
+    /** Reads the first page of a database's consumer groups, which wakes it. */
+    List<ReadGroups.Summary> consumerGroups(Database database) {
+        ReadGroups query = new ReadGroups("");
+        Args line = TopicCommands.lineOf(query, TopicLimits.DEFAULT);
+        Reply reply = groups.read(mainGroupOf(database), database.id(), line).reply();
+        if (reply instanceof Reply.Failure failure) {
+            throw Kind.UNAVAILABLE.error("the consumer groups cannot be read: " + failure.line());
+        }
+        return TopicCommands.resultOf(query, reply).groups();
     }
 
     String mainGroupOf(Database database) {

@@ -7,6 +7,7 @@ import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
+import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.capture.FeedChanges;
 import io.meridian.engine.topic.model.ChangeFeed;
@@ -31,6 +32,8 @@ public final class GroupTopics {
     private final DatabaseMap<DatabaseKeys> databases;
     private final Alarms maintenance;
     private final AtomicLong segmentsVersion = new AtomicLong();
+    private final AtomicLong producedRecords = new AtomicLong();
+    private final AtomicLong producedBytes = new AtomicLong();
 
     GroupTopics(DatabaseMap<DatabaseKeys> databases, Alarms maintenance) {
         this.databases = databases;
@@ -51,6 +54,23 @@ public final class GroupTopics {
 
     void takeOver(GroupTopics earlier) {
         segmentsVersion.addAndGet(earlier.segmentsVersion() + 1);
+        producedRecords.addAndGet(earlier.producedRecords());
+        producedBytes.addAndGet(earlier.producedBytes());
+    }
+
+    void produced(BatchHeader header) {
+        producedRecords.addAndGet(header.recordCount());
+        producedBytes.addAndGet(header.totalBytes());
+    }
+
+    /** How many records of producers this replica has applied since it was opened. Needs no lock. */
+    public long producedRecords() {
+        return producedRecords.get();
+    }
+
+    /** The size of their batches. Needs no lock. */
+    public long producedBytes() {
+        return producedBytes.get();
     }
 
     /** A database's segments, by topic, partition and offset. The list decodes lazily, so read it without the lock. */
@@ -73,6 +93,18 @@ public final class GroupTopics {
     /** A database's counters, such as its disk bytes. While a move brings it in, they need not match its segments. */
     public TopicTotals totals(int database) {
         return read(database, Rows::totals, TopicSummary::totals);
+    }
+
+    /** {@link #totals(int)} of each database that has topics or segments. */
+    public Map<Integer, TopicTotals> totals() {
+        Map<Integer, TopicTotals> all = new TreeMap<>();
+        databases.forEach((_, id) -> {
+            TopicTotals totals = totals(id);
+            if (totals.topics() > 0 || totals.segments() > 0) {
+                all.put(id, totals);
+            }
+        });
+        return all;
     }
 
     /** The part of {@link Databases#hiddenBytes} that belongs to topics. */

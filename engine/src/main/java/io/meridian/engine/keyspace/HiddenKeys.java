@@ -136,6 +136,7 @@ final class HiddenKeys implements MeteredKeyspace {
     @Override
     public void meterProduced(BatchHeader header) {
         requireMutation();
+        group.databases().topics.produced(header);
         TopicUsage usage = group.auxiliary().topicUsage(view.database).orElse(TopicUsage.NONE);
         group.auxiliary()
                 .topicUsage(view.database, usage.plusProduced(header.recordCount(), header.totalBytes(), nowMillis()));

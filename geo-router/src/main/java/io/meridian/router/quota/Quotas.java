@@ -96,7 +96,8 @@ public final class Quotas {
         topicPolicies = source;
     }
 
-    CommandPolicy topicPolicyOf(int database) {
+    /** The current settings of a database's topics. */
+    public CommandPolicy topicPolicyOf(int database) {
         return catalog.find(database).map(topicPolicies).orElse(CommandPolicy.DEFAULT);
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -67,6 +68,17 @@ public final class Compactor implements AutoCloseable {
     /** The databases that are waiting or running. It bounds the executor's queue. */
     private final Set<Integer> busy = ConcurrentHashMap.newKeySet();
 
+    private final LongAdder runs = new LongAdder();
+    private final LongAdder failures = new LongAdder();
+    private final LongAdder freedBytes = new LongAdder();
+
+    /**
+     * The work since the node started.
+     *
+     * @param dueDatabases those that are being compacted or wait for their turn
+     */
+    public record Stats(long runs, long failures, long freedBytes, int dueDatabases) {}
+
     /** @param heapBytes the node's share of the heap */
     public Compactor(LeaderServices leaders, SegmentReader segments, long bytesPerSecond, long heapBytes) {
         this.leaders = leaders;
@@ -85,6 +97,10 @@ public final class Compactor implements AutoCloseable {
         if (isDue && busy.add(database)) {
             threads.execute(() -> takeTurn(database));
         }
+    }
+
+    public Stats stats() {
+        return new Stats(runs.sum(), failures.sum(), freedBytes.sum(), busy.size());
     }
 
     private void takeTurn(int database) {
@@ -112,11 +128,16 @@ public final class Compactor implements AutoCloseable {
         try {
             Cleaner cleaner = new Cleaner(new Context(leadership), job, keysMax);
             boolean hasMore = cleaner.run();
+            runs.increment();
+            freedBytes.add(Math.max(0, cleaner.freedBytes()));
             LOG.debug("the compaction of {} has freed {} bytes", partition, cleaner.freedBytes());
             return hasMore;
         } catch (IOException | RuntimeException failed) {
             if (threads.isShutdown() || !leadership.isCurrent()) {
                 return false; // The next leader continues the pass.
+            }
+            if (!isCancelled(failed)) {
+                failures.increment();
             }
             LOG.atLevel(isCancelled(failed) ? Level.DEBUG : Level.WARN)
                     .log("the compaction of {} has failed, and will be repeated: {}", partition, failed.toString());

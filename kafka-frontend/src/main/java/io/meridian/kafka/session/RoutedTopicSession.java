@@ -13,6 +13,7 @@ import io.meridian.kafka.api.TopicPolicy;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.metadata.Consistency;
+import io.meridian.router.Router;
 import io.meridian.router.common.Access;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Layouts;
@@ -57,11 +58,15 @@ public final class RoutedTopicSession implements TopicSession {
 
     @Override
     public TopicRights rights() {
-        Access now = access();
-        return now.definition()
-                .kafkaCredential(now.user())
+        return rightsOf(access(), node.router());
+    }
+
+    /** What a user may do with topics and groups. */
+    public static TopicRights rightsOf(Access access, Router router) {
+        return access.definition()
+                .kafkaCredential(access.user())
                 .<TopicRights>map(CredentialRights::new)
-                .orElseGet(() -> new KeyRights(now.permissions(), node.router().commands()));
+                .orElseGet(() -> new KeyRights(access.permissions(), router.commands()));
     }
 
     @Override

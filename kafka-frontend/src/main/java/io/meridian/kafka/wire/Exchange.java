@@ -99,8 +99,10 @@ final class Exchange implements KafkaCall {
             if (api.isEmpty()) {
                 throw new InvalidRequestException(header.apiKey() + " " + header.apiVersion() + " is not offered");
             }
+            long startNanos = System.nanoTime();
             parse(header);
-            return handle(api.get());
+            return handle(api.get())
+                    .whenComplete((_, _) -> port.counts().took(header.apiKey(), System.nanoTime() - startNanos));
         } catch (RuntimeException malformed) {
             port.counts().refusedFrame();
             // Only the class, because the parser's messages may quote the request.
@@ -159,6 +161,7 @@ final class Exchange implements KafkaCall {
         }
         // Metadata has no error for the whole request, and its error response would say that there are no topics.
         if (key == ApiKeys.METADATA || omitsResponse) {
+            port.counts().answered(key, Set.of(KafkaErrors.of(failure, key).error()));
             return new Outcome.Disconnect();
         }
         // Null for a Produce without acknowledgements.

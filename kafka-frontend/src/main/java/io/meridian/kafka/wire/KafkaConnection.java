@@ -126,6 +126,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
                 commands,
                 new RoutedTopicSession(port.node(), commands),
                 new SaslLogin(port, session, this, channel.alloc()));
+        port.counts().connected();
         startLoginDeadline();
     }
 
@@ -481,6 +482,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         if (open != null) {
             open.session.close();
             open.commands.close();
+            port.counts().disconnected();
         }
     }
 

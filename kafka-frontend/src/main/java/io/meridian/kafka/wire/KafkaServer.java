@@ -38,14 +38,15 @@ public final class KafkaServer implements AutoCloseable {
             ClientOrigins origins,
             InetSocketAddress address)
             throws BindException {
+        ApiTable table = new ApiTable(apis);
         PortContext shared = new PortContext(
                 node,
-                new ApiTable(apis),
+                table,
                 limits,
                 origins,
                 new SharedBudget(limits.budgetBytes()),
                 new SharedBudget(limits.budgetBytes()),
-                new RequestCounts());
+                new RequestCounts(table.all()));
         WarmUp.run(shared.apis().all());
         this.context = shared;
         this.port = new ClientPort(

@@ -2,20 +2,18 @@
 package io.meridian.queue.dispatch;
 
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.router.stats.LatencyBuckets;
-import java.util.Arrays;
+import io.meridian.router.stats.LatencyHistogram;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 
 /** The counters and gauges of a node's dispatcher, since the node started. Any thread may read them. */
 public final class DispatchStats {
     private final Map<Attempt.Outcome, AtomicLong> attempts = new EnumMap<>(Attempt.Outcome.class);
-    private final Distribution lateness = new Distribution();
-    private final Distribution duration = new Distribution();
+    private final LatencyHistogram lateness = new LatencyHistogram();
+    private final LatencyHistogram duration = new LatencyHistogram();
 
     final AtomicInteger inFlight = new AtomicInteger();
     final AtomicLong syncs = new AtomicLong();
@@ -23,28 +21,6 @@ public final class DispatchStats {
     final AtomicLong expiredLeases = new AtomicLong();
     final AtomicLong abandonedLeases = new AtomicLong();
     volatile long overdueMillis;
-
-    /** A histogram of times, in the buckets of {@link LatencyBuckets}. */
-    public static final class Distribution {
-        private final AtomicLongArray counts = new AtomicLongArray(LatencyBuckets.COUNT);
-        private final AtomicLong sumMicros = new AtomicLong();
-
-        void add(long nanos) {
-            counts.incrementAndGet(LatencyBuckets.of(nanos));
-            sumMicros.addAndGet(Math.max(0, nanos) / 1_000);
-        }
-
-        /** A copy of the counts, by bucket. */
-        public long[] counts() {
-            long[] copy = new long[counts.length()];
-            Arrays.setAll(copy, counts::get);
-            return copy;
-        }
-
-        public long sumMicros() {
-            return sumMicros.get();
-        }
-    }
 
     DispatchStats() {
         for (Attempt.Outcome outcome : Attempt.Outcome.values()) {
@@ -67,12 +43,12 @@ public final class DispatchStats {
     }
 
     /** The time from when a message was due until its request began, including any wait for its queue or its limits. */
-    public Distribution lateness() {
+    public LatencyHistogram lateness() {
         return lateness;
     }
 
     /** The time from the start of a request to its end. */
-    public Distribution duration() {
+    public LatencyHistogram duration() {
         return duration;
     }
 

@@ -12,6 +12,7 @@ import io.meridian.control.usage.UsageTotals;
 import io.meridian.engine.database.UsageByDay.Amounts;
 import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.usage.QueueUsage;
+import io.meridian.engine.usage.TopicUsage;
 import io.meridian.http.Response;
 import io.meridian.metadata.Database;
 import io.meridian.router.stats.ActivityCounts;
@@ -46,16 +47,26 @@ final class TenantExposition {
     private final Labels labels;
     private final MetricSnapshots.Builder all = MetricSnapshots.builder();
 
+    /**
+     * What the statistics lack about a database's topics.
+     *
+     * @param diskQuotaBytes 0 for no limit
+     * @param lags by consumer group; empty if they could not be read
+     */
+    record Topics(long diskQuotaBytes, Optional<Map<String, Long>> lags) {}
+
     private TenantExposition(Database database) {
         this.labels = Labels.of("database", database.name());
     }
 
-    static Response of(Database database, ClusterStatistics.Statistics statistics, Optional<Prices> prices) {
+    static Response of(
+            Database database, ClusterStatistics.Statistics statistics, Topics topics, Optional<Prices> prices) {
         TenantExposition page = new TenantExposition(database);
         YearMonth month = Months.ofDay(statistics.today());
         page.addActivity(statistics.series());
         statistics.recorded().ifPresent(usage -> page.addUsage(usage, month));
         statistics.recorded().ifPresent(usage -> page.addQueue(usage.in(month).queue(), usage.queueStatus()));
+        statistics.recorded().ifPresent(usage -> page.addTopics(usage.in(month), usage.topics(), topics));
         prices.ifPresent(list -> statistics
                 .current()
                 .ifPresent(usage -> page.addCost(
@@ -63,7 +74,8 @@ final class TenantExposition {
         database.maxMemory()
                 .ifPresent(bytes -> page.gauge("size_limit_bytes", "The database's own memory limit.", (double) bytes));
         boolean isComplete = statistics.recorded().isPresent()
-                && statistics.series().missingNodes().isEmpty();
+                && statistics.series().missingNodes().isEmpty()
+                && topics.lags.isPresent();
         page.gauge(
                 "complete",
                 "1 if every node and group has contributed to these metrics, otherwise 0.",
@@ -153,6 +165,36 @@ final class TenantExposition {
         gauge("queue_backlog", "Messages that wait, whether or not they are due.", (double) status.backlog());
         gauge("queue_dead_letters", "Messages that have failed for good.", (double) status.deadLetters());
         gauge("queue_paused", "1 while the queue delivers nothing.", status.pause() == QueueUsage.Pause.NONE ? 0 : 1);
+    }
+
+    private void addTopics(UsageTotals month, TopicUsage.Report now, Topics more) {
+        counters(
+                "topic_records",
+                "Records in the current month.",
+                Map.of(
+                        labels.add("event", "produced"),
+                        (double) month.topics().producedRecords(),
+                        labels.add("event", "consumed"),
+                        (double) month.traffic().consumedRecords()));
+        counters("topic_produced_bytes", "The batches of the current month's records.", Map.of(labels, (double)
+                month.topics().producedBytes()));
+        counters(
+                "topic_disk_byte_seconds",
+                "The size of the records, integrated over the current month.",
+                Map.of(labels, month.topics().diskByteSeconds().doubleValue()));
+        gauge("topics", "Topics.", now.topics());
+        gauge("topic_partitions", "The partitions of all topics.", now.partitions());
+        gauge("topic_disk_bytes", "The size of the records in one replica.", (double) now.diskBytes());
+        if (more.diskQuotaBytes > 0) {
+            gauge("topic_disk_limit_bytes", "The disk quota of the topics.", (double) more.diskQuotaBytes);
+        }
+        more.lags.ifPresent(lags -> gauges(
+                "consumer_lag_records",
+                "The offsets that a consumer group has yet to commit.",
+                "consumer_group",
+                lags.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, lag -> lag.getValue().doubleValue()))));
     }
 
     private void addCost(Database database, BigDecimal cost) {

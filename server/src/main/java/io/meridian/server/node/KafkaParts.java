@@ -137,6 +137,10 @@ public final class KafkaParts implements AutoCloseable {
         return node;
     }
 
+    Compactor compactor() {
+        return compactor;
+    }
+
     public GroupCoordinator groups() {
         return groups;
     }

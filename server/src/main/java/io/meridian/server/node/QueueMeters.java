@@ -8,7 +8,6 @@ import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.queue.dispatch.DispatchStats;
 import io.meridian.queue.gateway.ResponseCounts;
-import io.meridian.router.stats.LatencyBuckets;
 import io.meridian.server.metrics.HistogramView;
 import io.meridian.server.metrics.Meters;
 import io.meridian.server.metrics.MetricFamily;
@@ -19,17 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.IntToLongFunction;
-import java.util.function.Supplier;
 
 /** Registers the metrics of the queue. Their number does not depend on that of the databases. */
 final class QueueMeters {
-    /** The buckets of {@link LatencyBuckets} per doubling, which are exported as one. */
-    private static final int MERGED_BUCKETS = 4;
-
-    /** The exported bounds reach from a millisecond to a little over two minutes. */
-    private static final int FIRST_BUCKET = LatencyBuckets.of(1_000_000) / MERGED_BUCKETS;
-
     private final Meters meters;
     private final Serving serving;
     // Each group's sums as last read. They stand in while a long entry holds its lock. Guarded by the monitor.
@@ -114,28 +105,12 @@ final class QueueMeters {
                 "meridian.queue.lateness.seconds",
                 "Time from when a message was due until its request began.",
                 Map.of(),
-                viewOf(stats.lateness()));
+                HistogramView.of(stats.lateness()));
         meters.histogram(
                 "meridian.queue.delivery.duration.seconds",
                 "Time from the start of a request to its end.",
                 Map.of(),
-                viewOf(stats.duration()));
-    }
-
-    /** In microseconds. The last bucket has no upper bound. */
-    private static HistogramView viewOf(DispatchStats.Distribution times) {
-        int last = LatencyBuckets.COUNT / MERGED_BUCKETS - 1 - FIRST_BUCKET;
-        IntToLongFunction upperBound =
-                bucket -> LatencyBuckets.startNanos((FIRST_BUCKET + bucket + 1) * MERGED_BUCKETS) / 1_000;
-        Supplier<long[]> counts = () -> {
-            long[] fine = times.counts();
-            long[] merged = new long[last + 1];
-            for (int bucket = 0; bucket < fine.length; bucket++) {
-                merged[Math.max(0, bucket / MERGED_BUCKETS - FIRST_BUCKET)] += fine[bucket];
-            }
-            return merged;
-        };
-        return new HistogramView(counts, upperBound, times::sumMicros, 1e-6, upperBound.applyAsLong(last - 1));
+                HistogramView.of(stats.duration()));
     }
 
     private synchronized List<MetricFamily> collect() {

@@ -9,7 +9,9 @@ import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.stats.CommandStats;
 import io.meridian.router.stats.Counters;
 import io.meridian.server.metrics.HistogramView;
+import io.meridian.server.metrics.KafkaPortMeters;
 import io.meridian.server.metrics.Meters;
+import io.meridian.server.metrics.TopicMeters;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.common.Histogram;
@@ -65,6 +67,9 @@ final class ServingMeters {
         measureSleep(serving.store().sleep());
         measureClients(serving);
         new QueueMeters(meters, serving).register();
+        new TopicMeters(serving.store(), serving.router()).register(meters);
+        TopicMeters.registerCompaction(serving.kafka().compactor(), meters);
+        serving.kafka().server().ifPresent(port -> KafkaPortMeters.register(port, meters));
         measureCommands(serving.router().counters());
         meters.gauge(
                 "meridian.topology.version",

@@ -51,7 +51,7 @@ public final class UsageParts implements AutoCloseable {
         this.statistics = new ClusterStatistics(reader, activity);
         this.budgets = prices.map(list -> new BudgetThrottle(
                 router, reader, activity, list, billing.throttledCommandsPerSecond(), this::inBackground));
-        this.restRoutes = Routes.of(new TenantMetrics(statistics, prices, threads).route());
+        this.restRoutes = Routes.of(new TenantMetrics(router, statistics, prices, threads).route());
         router.nodeRequests().onUsage(activity::answer);
         catalog.databases().beforeDrop(finals::save);
     }

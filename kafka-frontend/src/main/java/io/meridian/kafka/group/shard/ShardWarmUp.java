@@ -27,7 +27,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Takes a member of each protocol through its life in a shard that stores nothing. That loads the coordinator's classes,
+ * Lets a member of each protocol join and leave a shard that stores nothing. That loads the coordinator's classes,
  * which would otherwise delay the first consumers by seconds, and be charged to their database's time budget.
  */
 final class ShardWarmUp {
