@@ -18,6 +18,7 @@ import io.meridian.chaos.fault.ReplicaLimits;
 import io.meridian.chaos.history.HistoryFile;
 import io.meridian.chaos.runbook.Drill;
 import io.meridian.chaos.runbook.Drills;
+import io.meridian.chaos.topics.KafkaClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +136,9 @@ public final class ChaosMain implements Callable<Integer> {
             description = "Deliver messages, ticks and workflows through faults, moves and a restore. Uses processes.")
     private boolean hasQueue;
 
+    @Option(names = "--topics", description = "Add Kafka producers and consumers in every region. Uses processes.")
+    private boolean hasTopics;
+
     @Option(
             names = "--round",
             split = ",",
@@ -200,8 +204,8 @@ public final class ChaosMain implements Callable<Integer> {
         if (losesRegions) {
             ClusterLayout layout = ClusterLayout.of(voters, learners()).withThirdRegion();
             try (ProcessCluster cluster = processes(layout, Map.of(), folder)) {
-                return printReport(
-                        new LostRegionScenario(cluster, seed, System.out::println).run(faultDuration, folder));
+                return printReport(new LostRegionScenario(cluster, kafka(cluster), seed, System.out::println)
+                        .run(faultDuration, folder));
             }
         }
         try (Versions versions = hasOperator() ? Versions.NONE : versions(folder);
@@ -209,7 +213,8 @@ public final class ChaosMain implements Callable<Integer> {
             Optional<AdminWorkload> changes = changes(cluster);
             ChaosScenario.Settings settings = new ChaosScenario.Settings(
                     faultDuration, seed, folder, faults(cluster, changes), List.of(), isLateVoter);
-            return printReport(new ChaosScenario(cluster, settings, changes, System.out::println).run());
+            return printReport(
+                    new ChaosScenario(cluster, settings, changes, kafka(cluster), System.out::println).run());
         }
     }
 
@@ -230,6 +235,12 @@ public final class ChaosMain implements Callable<Integer> {
             return Optional.of(new ReplicaLimits(processes, seed));
         }
         return Optional.of(movesKeys ? new DatabaseMoves(processes, seed) : new MemberChanges(processes, seed));
+    }
+
+    private Optional<KafkaClients> kafka(Cluster cluster) throws IOException {
+        return hasTopics && cluster instanceof ProcessCluster processes
+                ? Optional.of(new KafkaClients(processes))
+                : Optional.empty();
     }
 
     private Report combined() throws IOException {
@@ -341,7 +352,7 @@ public final class ChaosMain implements Callable<Integer> {
     private void checkOptions() {
         String error = "";
         if (where.containers && needsProcesses()) {
-            error = "--members, --moves, --replicas, --lost-region and --devices need processes";
+            error = "--members, --moves, --replicas, --lost-region, --topics and --devices need processes";
         } else if ((changesMembers || losesRegions) && (voters < 2 || learners() < 2)) {
             error = "--members and --lost-region need at least two voters and two learners";
         } else if (movesKeys && (changesMembers || losesRegions || next != null || voters != 3)) {
@@ -359,7 +370,7 @@ public final class ChaosMain implements Callable<Integer> {
     }
 
     private boolean needsProcesses() {
-        return hasOperator() || losesRegions || isOnDevices;
+        return hasOperator() || losesRegions || hasTopics || isOnDevices;
     }
 
     private static int printReport(Report report) {

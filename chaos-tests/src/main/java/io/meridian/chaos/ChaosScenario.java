@@ -9,11 +9,14 @@ import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultScheduler;
 import io.meridian.chaos.fault.FaultTable;
 import io.meridian.chaos.fault.Injection;
+import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.fault.Roles;
 import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.HistoryFile;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Recorder;
+import io.meridian.chaos.topics.KafkaClients;
+import io.meridian.chaos.topics.TopicWorkload;
 import io.meridian.chaos.workload.Connector;
 import io.meridian.chaos.workload.Workload;
 import java.io.IOException;
@@ -33,7 +36,7 @@ import java.util.stream.Collectors;
 /**
  * One chaos run: starts a cluster, runs the workload without and then with faults, heals, and checks the history.
  *
- * <p>Writes {@code history.jsonl} and {@code report.txt} to its folder.
+ * <p>Writes {@code history.jsonl}, {@code report.txt} and, with a topic, {@code topic.jsonl} to its folder.
  */
 public final class ChaosScenario {
 
@@ -68,6 +71,7 @@ public final class ChaosScenario {
     private final Cluster cluster;
     private final Nodes nodes;
     private final Optional<AdminWorkload> changes;
+    private final Optional<KafkaClients> kafka;
     private final Settings settings;
     private final Consumer<String> log;
     private final Recorder recorder = new Recorder(System::nanoTime, OPERATIONS_MAX);
@@ -75,14 +79,20 @@ public final class ChaosScenario {
 
     /** Takes a cluster that has not been started. The caller closes it. */
     public ChaosScenario(Cluster cluster, Settings settings, Consumer<String> log) {
-        this(cluster, settings, Optional.empty(), log);
+        this(cluster, settings, Optional.empty(), Optional.empty(), log);
     }
 
-    /** Also runs admin operations for as long as faults are injected. */
-    ChaosScenario(Cluster cluster, Settings settings, Optional<AdminWorkload> changes, Consumer<String> log) {
+    /** Also runs admin operations, the clients of a topic, or both, for as long as faults are injected. */
+    ChaosScenario(
+            Cluster cluster,
+            Settings settings,
+            Optional<AdminWorkload> changes,
+            Optional<KafkaClients> kafka,
+            Consumer<String> log) {
         this.cluster = cluster;
         this.nodes = new Nodes(cluster);
         this.changes = changes;
+        this.kafka = kafka;
         this.settings = settings;
         this.log = new TimedLog(log);
     }
@@ -149,10 +159,13 @@ public final class ChaosScenario {
         FaultScheduler faults = new FaultScheduler(
                 cluster, roles, settings.faults(), FaultScheduler.Settings.standard(settings.seed()), this::log);
         CountDownLatch never = new CountDownLatch(1);
-        try {
+        Optional<TopicWorkload> topics =
+                kafka.map(clients -> new TopicWorkload(clients, "topic", settings.seed(), settings.out(), log));
+        try (TopicWorkload _ = topics.orElse(null)) {
             workload.start();
             log("running without faults");
             verdicts.put("peace", checkBaseline());
+            topics.ifPresent(TopicWorkload::start);
             changes.ifPresent(operator -> operator.start(log));
             faults.run(settings.faultDuration(), faultsToAwait(), never);
             changes.ifPresent(operator -> verdicts.put(operator.name(), operator.finish()));
@@ -184,6 +197,13 @@ public final class ChaosScenario {
                                         faults.injected())
                                 .isBroken());
             }
+            if (topics.isPresent()) {
+                // Leaves the processors to the topic's final reads.
+                workload.stop();
+                verdicts.putAll(topics.get().finish());
+            }
+        } catch (RecoveryException stuck) {
+            verdicts.put("progress", new Verdict.Broken(String.valueOf(stuck.getMessage())));
         } finally {
             workload.stop();
         }

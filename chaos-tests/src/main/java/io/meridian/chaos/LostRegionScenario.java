@@ -14,6 +14,9 @@ import io.meridian.chaos.history.Level;
 import io.meridian.chaos.network.Latency;
 import io.meridian.chaos.network.Network;
 import io.meridian.chaos.network.Route;
+import io.meridian.chaos.topics.KafkaClients;
+import io.meridian.chaos.topics.TopicWorkload;
+import io.meridian.chaos.topics.check.Failover;
 import io.meridian.chaos.workload.Appenders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +29,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -55,6 +59,7 @@ final class LostRegionScenario {
     }
 
     private final ProcessCluster cluster;
+    private final Optional<KafkaClients> kafka;
     private final ClusterLayout layout;
     private final Network network;
     private final Nodes nodes;
@@ -67,9 +72,14 @@ final class LostRegionScenario {
 
     private String home;
 
-    /** Takes a cluster of three regions that has not been started. The caller closes it. */
-    LostRegionScenario(ProcessCluster cluster, long seed, Consumer<String> log) {
+    /**
+     * Takes a cluster of three regions that has not been started. The caller closes it.
+     *
+     * @param kafka if present, each round also has a topic
+     */
+    LostRegionScenario(ProcessCluster cluster, Optional<KafkaClients> kafka, long seed, Consumer<String> log) {
         this.cluster = cluster;
+        this.kafka = kafka;
         this.layout = cluster.layout();
         this.network = cluster.infrastructure().network();
         this.nodes = new Nodes(cluster);
@@ -80,7 +90,7 @@ final class LostRegionScenario {
     }
 
     /** Starts rounds until the duration has elapsed, one of each kind first, and writes {@code report.txt}. */
-    Report run(Duration duration, Path out) throws IOException {
+    Report run(Duration duration, Path out) throws IOException, InterruptedException {
         cluster.start();
         network.setLatency(layout.crossRegionRoutes(), FAR);
         List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
@@ -99,9 +109,14 @@ final class LostRegionScenario {
                 Kind kind = round < kinds.size() ? kinds.get(round) : kinds.get(random.nextInt(kinds.size()));
                 String name = "round %d, %s of %s".formatted(round, kind, home);
                 log.accept(name);
-                Verdict verdict = round(kind, "round:" + round);
-                verdicts.put(name, verdict);
-                log.accept(verdict.toString());
+                String topicName = "topic-" + round;
+                Optional<TopicWorkload> topics =
+                        kafka.map(clients -> new TopicWorkload(clients, topicName, random.nextLong(), out, log));
+                try (TopicWorkload _ = topics.orElse(null)) {
+                    Verdict verdict = round(kind, "round:" + round, topics);
+                    verdicts.put(name, verdict);
+                    log.accept(verdict.toString());
+                }
             }
             verdicts.put("earlier rounds", earlierRounds());
         } catch (RecoveryException broken) {
@@ -117,7 +132,9 @@ final class LostRegionScenario {
         return new Report(verdicts).holds();
     }
 
-    private Verdict round(Kind kind, String key) throws IOException {
+    private Verdict round(Kind kind, String key, Optional<TopicWorkload> topics)
+            throws IOException, InterruptedException {
+        String lostRegion = home;
         List<String> lostNodes = layout.nodesOf(home);
         List<String> survivors = layout.without(lostNodes);
         if (kind == Kind.THREE_REGIONS) {
@@ -126,6 +143,7 @@ final class LostRegionScenario {
             operator.execute(operator.setVoters(voters), layout.nodes());
         }
         boolean crashes = kind == Kind.CRASH || (kind == Kind.THREE_REGIONS && random.nextBoolean());
+        topics.ifPresent(TopicWorkload::start);
         Appenders clients = new Appenders(cluster, key);
         RegionLoss loss;
         try (clients) {
@@ -140,6 +158,8 @@ final class LostRegionScenario {
                 failOver(survivors);
             }
             awaitWrites(clients, survivors);
+            topics.ifPresent(it ->
+                    it.awaitProducers(survivors.stream().map(layout::regionOf).toList()));
             log.accept(lostNodes + " come back");
             network.restore(Route.between(lostNodes, survivors));
             if (crashes) {
@@ -147,6 +167,12 @@ final class LostRegionScenario {
             }
             awaitReturn(lostNodes, survivors.getFirst());
             awaitWrites(clients, layout.nodes());
+        }
+        if (topics.isPresent()) {
+            if (loss.isFailedOver()) {
+                topics.get().recordFailover(new Failover(lostRegion, loss.lostAtNanos(), System.nanoTime()));
+            }
+            topics.get().finish().forEach((check, verdict) -> verdicts.put(key + " " + check, verdict));
         }
         Verdict digests = nodes.checkDigests();
         List<String> kept = read(key);

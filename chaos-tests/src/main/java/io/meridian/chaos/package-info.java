@@ -14,6 +14,7 @@
  *   runbook   drills that execute the runbooks of docs/runbooks.md
  *   tenants   clients and checks for databases that are created and deleted at run time
  *   queue     clients, a receiver and checks for the message queue
+ *   topics    Kafka clients and checks for topics
  * </pre>
  *
  * <p>Imports no Meridian code: nodes are started from the distribution by its launcher. Start with

@@ -71,6 +71,8 @@ class ChaosMainTest {
         assertThat(ChaosMain.execute("--lost-region", "--only=kill-leader")).isEqualTo(2);
         assertThat(ChaosMain.execute("--tenants", "--moves")).isEqualTo(2);
         assertThat(ChaosMain.execute("--queue", "--moves")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--topics", "--containers")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--topics", "--queue")).isEqualTo(2);
         assertThat(ChaosMain.execute("--runbook=all", "--minutes=3")).isEqualTo(2);
         assertThat(ChaosMain.execute("--runbook=all", "--upgrade-from=last-tag"))
                 .isEqualTo(2);

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Chaos runs in which members change, keys move or a region is lost. {@code -Dseed=123} repeats their faults. */
+/**
+ * Chaos runs in which members change, keys move or a region is lost, some with Kafka clients. {@code -Dseed=123}
+ * repeats their faults.
+ */
 @Tag("long")
 class LivingClusterIT {
     private static final long SEED =
@@ -23,10 +26,10 @@ class LivingClusterIT {
 
     static List<String> runs() {
         return List.of(
-                "--members --devices --minutes=0.75 --seed=" + SEED,
-                "--moves --minutes=1.5 --seed=" + SEED,
+                "--members --topics --devices --minutes=0.75 --seed=" + SEED,
+                "--moves --topics --minutes=1.5 --seed=" + SEED,
                 "--replicas --minutes=0.75 --seed=" + SEED,
-                "--lost-region --minutes=0.75 --seed=" + SEED,
+                "--lost-region --topics --minutes=0.75 --seed=" + SEED,
                 "--combined --minutes=0 --seed=" + SEED);
     }
 

@@ -2,6 +2,7 @@
 package io.meridian.chaos.cluster;
 
 import io.meridian.chaos.network.Address;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -31,12 +32,7 @@ public record NodeConfiguration(
     public String yaml() {
         String regions = layout.regions().entrySet().stream()
                 .map(region -> "  %s: {nodes: {%s}%s}"
-                        .formatted(
-                                region.getKey(),
-                                region.getValue().stream()
-                                        .map(name -> name + ": \"" + peers.get(name) + '"')
-                                        .collect(Collectors.joining(", ")),
-                                groupsOf(region.getKey())))
+                        .formatted(region.getKey(), addresses(region.getValue(), peers), groupsOf(region.getKey())))
                 .collect(Collectors.joining("\n"));
         return """
             cluster: chaos
@@ -66,6 +62,23 @@ public record NodeConfiguration(
     /** The same with a listener for the management API, followed by further settings. */
     String yaml(Address console, String settings) {
         return yaml().replace("listen: {", "listen: {console: \"" + console + "\", ") + settings;
+    }
+
+    /** The same with a Kafka listener. Each node advertises those of its region. */
+    String yaml(Map<String, Address> kafka) {
+        String yaml = yaml().replace("listen: {", "listen: {kafka: \"" + kafka.get(node) + "\", ");
+        for (String region : layout.regions().keySet()) {
+            yaml = yaml.replace(
+                    region + ": {nodes: ",
+                    "%s: {kafka: {%s}, nodes: ".formatted(region, addresses(layout.nodesOf(region), kafka)));
+        }
+        return yaml;
+    }
+
+    private static String addresses(List<String> nodes, Map<String, Address> addresses) {
+        return nodes.stream()
+                .map(name -> name + ": \"" + addresses.get(name) + '"')
+                .collect(Collectors.joining(", "));
     }
 
     /** Omits the setting for a single group, because older builds do not know it. */

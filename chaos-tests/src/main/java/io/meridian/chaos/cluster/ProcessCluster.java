@@ -131,6 +131,20 @@ public final class ProcessCluster implements Cluster {
         return consoles;
     }
 
+    /**
+     * Gives each node a Kafka listener. Must be called before the first start, and excludes {@link #addConsoles}.
+     *
+     * @return the addresses by node
+     */
+    public Map<String, Address> addKafkaPorts() throws IOException {
+        Map<String, Address> ports = new LinkedHashMap<>();
+        layout.nodes().forEach(name -> ports.put(name, FreePorts.next()));
+        for (String name : layout.nodes()) {
+            Files.writeString(configurationFile(name), node(name).configuration.yaml(ports));
+        }
+        return ports;
+    }
+
     private Path hostsFile(String node) {
         return folder.resolve(node + ".hosts");
     }

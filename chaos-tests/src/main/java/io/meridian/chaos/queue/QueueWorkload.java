@@ -17,6 +17,7 @@ import io.meridian.chaos.queue.check.QueueChecks;
 import io.meridian.chaos.queue.check.Requests;
 import io.meridian.chaos.queue.check.Restore;
 import io.meridian.chaos.tenants.ManagementClient;
+import io.meridian.chaos.workload.Loops;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

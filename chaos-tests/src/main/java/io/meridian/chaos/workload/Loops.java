@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.chaos.queue;
+package io.meridian.chaos.workload;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,21 +9,21 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Threads that each repeat one step, with random pauses. For use by one thread. */
-final class Loops {
+public final class Loops {
     private final Random random;
     private final List<Thread> threads = new ArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private CountDownLatch stop = new CountDownLatch(1);
 
-    Loops(Random random) {
+    public Loops(Random random) {
         this.random = random;
     }
 
-    /** @param pauseMillis the average; each pause is between half and one and a half times as long */
-    void repeat(long pauseMillis, Runnable step) {
+    /** Starts a loop. Each pause is between half and one and a half times the given one. */
+    public void repeat(long pauseMillis, Runnable step) {
         Random own = new Random(random.nextLong());
         CountDownLatch stopped = stop;
-        threads.add(Thread.ofPlatform().daemon().name("queue-client").start(() -> {
+        threads.add(Thread.ofPlatform().daemon().name("client").start(() -> {
             try {
                 do {
                     step.run();
@@ -35,7 +35,7 @@ final class Loops {
     }
 
     /** Waits for the current steps. New loops can be started afterwards. */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stop.countDown();
         for (Thread thread : threads) {
             thread.join();
@@ -44,7 +44,7 @@ final class Loops {
         stop = new CountDownLatch(1);
     }
 
-    List<String> failures() {
+    public List<String> failures() {
         return List.copyOf(failures);
     }
 }
