@@ -23,6 +23,9 @@ public final class FeedRetention implements TopicExtension {
     /** Feeds may exceed a quota by as much again, but at least by this much. Part of the feature level. */
     private static final long MARGIN_BYTES_MIN = 1 << 20;
 
+    /** No feed is trimmed below the quota divided by this. The shares of all feeds together fit into the margin. */
+    private static final int SHARE_DIVISOR = 20;
+
     static boolean isFarOverQuota(TopicState state) {
         return excessBytes(state) > Math.max(state.limits().diskBytes(), MARGIN_BYTES_MIN);
     }
@@ -72,19 +75,25 @@ public final class FeedRetention implements TopicExtension {
 
     @Override
     public void onReviewed(TopicState state, PartitionLog log) {
-        if (excessBytes(state) <= 0
+        if (excessBytes(state, log) <= 0
                 || state.tables().sizeOf(ChangeFeed.TABLE, Key.of(log.topic().name())) == 0) {
             return;
         }
         long oldMillis = state.nowMillis() - PERIOD_MILLIS;
-        log.trimTo(offsetThatFrees(log, excessBytes(state), oldMillis));
-        log.lastSegment().filter(_ -> excessBytes(state) > 0).ifPresent(last -> {
+        log.trimTo(offsetThatFrees(log, excessBytes(state, log), oldMillis));
+        log.lastSegment().filter(_ -> excessBytes(state, log) > 0).ifPresent(last -> {
             // The active segment of a busy feed would never become old.
             if (last.createdMillis() <= oldMillis) {
                 log.seal();
             }
             reviewSoon(state, log);
         });
+    }
+
+    /** What a partition must free. It keeps its share, so that another topic's producer cannot erase a small feed. */
+    private static long excessBytes(TopicState state, PartitionLog log) {
+        long share = state.limits().diskBytes() / SHARE_DIVISOR / log.topic().partitions();
+        return Math.min(excessBytes(state), log.partition().bytes() - share);
     }
 
     private static long excessBytes(TopicState state) {
