@@ -208,6 +208,11 @@ public final class TopicState {
         return keys.isOverdrawn();
     }
 
+    /** How much the rows can grow before the database is overdrawn, if it evicts all the keys that it may. */
+    public long headroomBytes() {
+        return keys.headroomBytes();
+    }
+
     /** Refuses new rows in a full database. */
     public void requireMemory() {
         if (keys.isFull()) {

@@ -18,8 +18,13 @@ public interface TopicRights {
     /** Whether the user may create, configure, truncate and delete a topic. */
     boolean mayAdminister(String topic);
 
-    /** Whether the user may join a group, commit its offsets and describe it. A read-only user may. */
+    /** Whether the user may join a group, commit its offsets and describe it. */
     boolean mayUseGroup(String group);
+
+    /** Whether the user may see a group's lag in the metrics and the management API. */
+    default boolean mayMonitorGroup(String group) {
+        return mayUseGroup(group);
+    }
 
     boolean mayDeleteGroup(String group);
 

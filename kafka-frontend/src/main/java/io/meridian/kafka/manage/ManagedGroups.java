@@ -100,7 +100,7 @@ public final class ManagedGroups {
     private List<ReadGroups.Summary> visibleIn(ReadGroups.Page page) {
         TopicRights rights = session.rights();
         return page.groups().stream()
-                .filter(group -> rights.mayUseGroup(group.name()))
+                .filter(group -> rights.mayMonitorGroup(group.name()))
                 .map(group -> new ReadGroups.Summary(
                         group.name(),
                         group.members(),

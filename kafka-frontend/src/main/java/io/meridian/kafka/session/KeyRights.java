@@ -1,16 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.session;
 
+import io.meridian.control.catalog.DatabaseTokens;
 import io.meridian.engine.Args;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Permissions;
 import io.meridian.kafka.api.TopicRights;
+import io.meridian.router.common.Access;
 
 /**
  * Derives an ACL user's rights from what it may do with a stream at the key {@code topic:<name>},
  * {@code group:<name>} or {@code transaction:<id>}.
+ *
+ * @param isPublic whether anybody may have the user's token. A commit would then let anybody make a consumer skip
+ *     records
  */
-record KeyRights(Permissions permissions, CommandTable commands) implements TopicRights {
+record KeyRights(Permissions permissions, CommandTable commands, boolean isPublic) implements TopicRights {
+    static KeyRights of(Access access, CommandTable commands) {
+        boolean isPublic = access.definition().isCreated()
+                && access.user().equals(DatabaseTokens.READ_ONLY_USER)
+                && !access.isReadOnlyKey();
+        return new KeyRights(access.permissions(), commands, isPublic);
+    }
+
     @Override
     public boolean mayConsume(String topic) {
         return allows("XRANGE", "topic:" + topic, "-", "+");
@@ -29,6 +41,11 @@ record KeyRights(Permissions permissions, CommandTable commands) implements Topi
 
     @Override
     public boolean mayUseGroup(String group) {
+        return !isPublic && mayMonitorGroup(group);
+    }
+
+    @Override
+    public boolean mayMonitorGroup(String group) {
         return allows("XRANGE", "group:" + group, "-", "+");
     }
 

@@ -66,7 +66,7 @@ public final class RoutedTopicSession implements TopicSession {
         return access.definition()
                 .kafkaCredential(access.user())
                 .<TopicRights>map(CredentialRights::new)
-                .orElseGet(() -> new KeyRights(access.permissions(), router.commands()));
+                .orElseGet(() -> KeyRights.of(access, router.commands()));
     }
 
     @Override

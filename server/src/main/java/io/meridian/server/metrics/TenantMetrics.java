@@ -101,7 +101,7 @@ public final class TenantMetrics {
         TopicRights rights = RoutedTopicSession.rightsOf(access, router);
         try {
             return Optional.of(statistics.consumerGroups(access.definition(), usage).stream()
-                    .filter(group -> rights.mayUseGroup(group.name()))
+                    .filter(group -> rights.mayMonitorGroup(group.name()))
                     .map(group -> Map.entry(group.name(), group.lag()))
                     .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                     .limit(GROUPS_MAX)

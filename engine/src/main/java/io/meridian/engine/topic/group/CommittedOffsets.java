@@ -49,6 +49,9 @@ public final class CommittedOffsets {
         if (growth > 0 && (state.isOverdrawn() || groups.totals().offsetBytes() + growth > BYTES_MAX)) {
             throw TopicError.POLICY_VIOLATION.because("the database has no room for more committed offsets");
         }
+        if (growth > 0) {
+            groups.requireShareFor(growth);
+        }
     }
 
     /** Stores an offset. It never refuses one, so that a transaction can always commit. */

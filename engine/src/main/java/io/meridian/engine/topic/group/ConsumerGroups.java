@@ -18,6 +18,12 @@ final class ConsumerGroups {
     /** No member joins above this total size of the records. Existing members may use as much again. */
     static final long RECORD_BYTES_MAX = 16 << 20;
 
+    /** The groups may take the free memory divided by this, so that a consumer cannot displace the keys. */
+    private static final int MEMORY_DIVISOR = 8;
+
+    /** They may always take this much. */
+    private static final long BYTES_MIN = 256 << 10;
+
     private final TopicState state;
     private final Tables tables;
 
@@ -59,7 +65,17 @@ final class ConsumerGroups {
                     "the database already has " + GROUPS_MAX + " consumer groups; delete unused ones");
         }
         requireRecordBytesBelow(RECORD_BYTES_MAX);
+        requireShareFor(0);
         change(name, group -> group.activeAt(state.nowMillis()));
+    }
+
+    /** Checks that the records and offsets of all groups stay within their share of the memory. */
+    void requireShareFor(long moreBytes) {
+        long share = Math.max(BYTES_MIN, state.headroomBytes() / MEMORY_DIVISOR);
+        if (totals().recordBytes() + totals().offsetBytes() + moreBytes > share) {
+            throw TopicError.POLICY_VIOLATION.because(
+                    "the consumer groups have used up their share of the database's memory; delete unused groups or free memory");
+        }
     }
 
     void requireRecordBytesBelow(long limit) {
