@@ -11,6 +11,7 @@ import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.fetch.FetchOptions;
 import io.meridian.kafka.fetch.FetchPosition;
 import io.meridian.kafka.fetch.FetchedRecords;
+import io.meridian.kafka.fetch.MemoryReservation;
 import io.meridian.kafka.fetch.OffsetLookup;
 import io.meridian.kafka.fetch.RecordFetcher;
 import io.meridian.kafka.produce.NewRecord;
@@ -43,8 +44,7 @@ public final class ManagedRecords {
     private final TopicSession session;
     private final ManagedTopics topics;
     private final RecordProducer producer;
-    private final SharedBudget memory;
-    private long reservedBytes;
+    private final SharedBudget budget;
 
     /** Where a page lies. An offset outside the partition stands for its nearest end. */
     public sealed interface Position {
@@ -78,12 +78,12 @@ public final class ManagedRecords {
      */
     public record Page<T>(List<T> items, long fromOffset, long nextOffset, long startOffset, long endOffset) {}
 
-    ManagedRecords(TopicAdmin admin, ManagedTopics topics, RecordProducer producer, SharedBudget memory) {
+    ManagedRecords(TopicAdmin admin, ManagedTopics topics, RecordProducer producer, SharedBudget budget) {
         this.admin = admin;
         this.session = admin.session();
         this.topics = topics;
         this.producer = producer;
-        this.memory = memory;
+        this.budget = budget;
     }
 
     public <T> Page<T> read(Query<T> query) {
@@ -170,8 +170,9 @@ public final class ManagedRecords {
             }
             FetchPosition position = new FetchPosition(
                     new Topic.Ref(query.topic, topic), query.partition, from, FETCH_BYTES_MAX, FetchPosition.NO_EPOCH);
-            try {
-                FetchedRecords fetched = new RecordFetcher(session, ManagedRecords.this::reserve)
+            try (MemoryReservation memory =
+                    new MemoryReservation(budget, session.access().databaseId(), 0)) {
+                FetchedRecords fetched = new RecordFetcher(session, wantedBytes -> reserve(memory, wantedBytes))
                         .fetch(List.of(position), new FetchOptions(0, 1, FETCH_BYTES_MAX, true), query.limit)
                         .getFirst();
                 if (fetched.error() == Errors.OFFSET_OUT_OF_RANGE && fetched.startOffset() > from) {
@@ -180,9 +181,6 @@ public final class ManagedRecords {
                 }
                 fetched.error().maybeThrow();
                 return itemsOf(fetched, from, until);
-            } finally {
-                memory.release(session.access().databaseId(), reservedBytes);
-                reservedBytes = 0;
             }
         }
 
@@ -208,14 +206,10 @@ public final class ManagedRecords {
         }
     }
 
-    /** A fetch that has memory gets more at once, so that fetches never fail each other halfway. */
-    private int reserve(int wantedBytes) {
-        int database = session.access().databaseId();
-        if (reservedBytes == 0 && !memory.hasRoom(database)) {
+    private static int reserve(MemoryReservation memory, int wantedBytes) {
+        if (!memory.tryReserveAll(wantedBytes)) {
             throw TopicManagement.tooManyRequests("too many pages of records are being read on this node");
         }
-        var _ = memory.acquire(database, wantedBytes);
-        reservedBytes += wantedBytes;
         return wantedBytes;
     }
 

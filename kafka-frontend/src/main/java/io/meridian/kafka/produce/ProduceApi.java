@@ -4,6 +4,7 @@ package io.meridian.kafka.produce;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.model.Topic;
+import io.meridian.kafka.api.DatabasePermits;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaErrors;
@@ -39,11 +40,15 @@ public final class ProduceApi {
     private static final int VERSION_MAX = 11;
     private static final int VERSION_WITH_ZSTD = 7;
 
+    /** Per database. A virtual thread is not preempted, so one tenant could otherwise occupy every carrier thread. */
+    private static final int DECOMPRESSIONS_MAX =
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
     private static final ApiError OVERTAKING =
             new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch for this partition has failed; resend it first");
 
     private final ProduceOrder order = new ProduceOrder(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
-    private final DecompressionPermits permits = new DecompressionPermits();
+    private final DatabasePermits permits = new DatabasePermits(DECOMPRESSIONS_MAX);
 
     /** A batch that has passed the checks, and the place of its outcome in the response. */
     private record Accepted(Append.Batch batch, ProduceOrder.Ticket ticket, PartitionProduceResponse response) {}

@@ -11,6 +11,7 @@ import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.cluster.TopicLookup;
 import io.meridian.kafka.fetch.FetchMemory;
+import io.meridian.kafka.fetch.MemoryReservation;
 import io.meridian.kafka.session.CommandChannel;
 import io.meridian.kafka.session.RoutedTopicSession;
 import io.meridian.metadata.Consistency;
@@ -41,21 +42,19 @@ final class RestCall {
     private static final int COPIES = 2;
 
     private static final long MEMORY_WAIT_MILLIS_MAX = 2_000;
-    private static final long MEMORY_PAUSE_MILLIS = 10;
 
     private final KafkaNode node;
     private final Request request;
     private final RequestSession lent;
     private final RoutedTopicSession session;
-    private final SharedBudget memory;
+    private final MemoryReservation memory;
     private final CountDownLatch waitsEnded = new CountDownLatch(1);
-    private long reservedBytes;
 
-    RestCall(KafkaNode node, Request request, RequestSession lent, SharedBudget memory) {
+    RestCall(KafkaNode node, Request request, RequestSession lent, SharedBudget budget) {
         this.node = node;
         this.request = request;
         this.lent = lent;
-        this.memory = memory;
+        this.memory = new MemoryReservation(budget, lent.access().databaseId(), MEMORY_WAIT_MILLIS_MAX, this::mayWait);
         this.session = new RoutedTopicSession(node, new CommandChannel() {
             @Override
             public Access access() {
@@ -158,28 +157,19 @@ final class RestCall {
         }
     }
 
-    /** See {@link FetchMemory}. A call that has memory gets more at once, so that calls never wait for each other. */
+    /** See {@link FetchMemory}. It grants all that is wanted, or throws. */
     int reserve(int wantedBytes) {
-        for (long waited = 0; reservedBytes == 0 && !memory.hasRoom(database()); waited += MEMORY_PAUSE_MILLIS) {
-            if (waited >= MEMORY_WAIT_MILLIS_MAX || !mayWait()) {
-                throw new HttpException(
-                        HttpResponseStatus.TOO_MANY_REQUESTS,
-                        "too many responses with records are being prepared on this node");
-            }
-            pause(MEMORY_PAUSE_MILLIS);
+        if (!memory.tryReserveAll((long) wantedBytes * COPIES)) {
+            throw new HttpException(
+                    HttpResponseStatus.TOO_MANY_REQUESTS,
+                    "too many responses with records are being prepared on this node");
         }
-        holdMemory(reservedBytes + (long) wantedBytes * COPIES);
         return wantedBytes;
     }
 
     /** Replaces the reservation by one for bytes that are already in memory. */
     void holdMemory(long bytes) {
-        if (bytes > reservedBytes) {
-            var _ = memory.acquire(database(), bytes - reservedBytes);
-        } else if (bytes < reservedBytes) {
-            memory.release(database(), reservedBytes - bytes);
-        }
-        reservedBytes = bytes;
+        var _ = memory.resize(bytes);
     }
 
     /** Ends the current and all later waits, because the client is gone or the node is stopping. */

@@ -13,6 +13,7 @@ import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.fetch.FetchOptions;
 import io.meridian.kafka.fetch.FetchPosition;
 import io.meridian.kafka.fetch.FetchedRecords;
+import io.meridian.kafka.fetch.MemoryReservation;
 import io.meridian.kafka.fetch.RecordFetcher;
 import io.meridian.kafka.record.TopicRecord;
 import java.util.List;
@@ -20,10 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the committed records of partitions for one command, within a time limit. */
+/** Reads the committed records of partitions for one command, within a time limit and a memory budget. */
 final class CommittedRecords {
     static final Reply.Failure UNAVAILABLE =
             FailureKind.CLUSTERDOWN.failure("the records of the partition cannot be read now");
+
+    static final Reply.Failure BUSY = FailureKind.BUSY.failure("too many partitions are being read; try again");
 
     private static final Reply.Failure TOO_SLOW =
             new Reply.Failure("ERR the partition has too few committed records in this range; ask for a shorter one");
@@ -33,15 +36,26 @@ final class CommittedRecords {
 
     private final TopicSession session;
     private final RecordFetcher fetcher;
+    private final MemoryReservation memory;
     private final long deadlineNanos;
+    private long visitedBytes;
 
     /** The offsets of a partition that may have committed records; empty if there is no such partition. */
     record Bounds(long start, long end) {}
 
-    CommittedRecords(TopicSession session, long timeoutMillis) {
+    CommittedRecords(TopicSession session, MemoryReservation memory, long timeoutMillis) {
         this.session = session;
-        this.fetcher = new RecordFetcher(session, wantedBytes -> wantedBytes);
+        this.fetcher = new RecordFetcher(session, this::reserve);
+        this.memory = memory;
         this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    }
+
+    private int reserve(int wantedBytes) {
+        int granted = memory.reserve(wantedBytes);
+        if (granted == 0) {
+            throw new CommandException(BUSY);
+        }
+        return granted;
     }
 
     List<Bounds> boundsOf(List<PartitionKey> partitions) {
@@ -63,12 +77,15 @@ final class CommittedRecords {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new CommandException(TOO_SLOW);
             }
+            // Of the earlier fetches, only the records in the reply are still in memory.
+            var _ = memory.resize(Math.min(visitedBytes, StreamReplies.RANGE_BYTES_MAX));
             FetchedRecords fetched = fetcher.fetch(
                             List.of(FetchPosition.of(key.topic(), key.partition(), offset)),
                             new FetchOptions(0, 0, bytesMax, true),
                             (int) Math.min(until - offset, Integer.MAX_VALUE))
                     .getFirst();
             for (TopicRecord record : fetched.records()) {
+                visitedBytes += record.bytes();
                 if (record.offset() >= until || !visitor.test(copyOf(record))) {
                     return;
                 }

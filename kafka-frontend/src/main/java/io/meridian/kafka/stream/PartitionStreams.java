@@ -3,43 +3,40 @@ package io.meridian.kafka.stream;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.stream.PartitionRead;
 import io.meridian.engine.topic.model.PartitionKey;
+import io.meridian.kafka.api.DatabasePermits;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.fetch.MemoryReservation;
 import io.meridian.kafka.session.CommandChannel;
 import io.meridian.kafka.session.RoutedTopicSession;
 import io.meridian.metadata.Consistency;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.PartitionReader;
 import io.meridian.router.common.ReplySink;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Answers stream commands on partitions, each on a virtual thread. Thread-safe. */
 public final class PartitionStreams implements PartitionReader {
-    /** Databases are spread over this many lanes, so that a busy one delays few others. */
-    private static final int LANES = 8;
+    private static final int READS_PER_DATABASE = 4;
+    private static final long MEMORY_WAIT_MILLIS = 2_000;
 
-    /** With the lanes, this bounds the memory of all replies that are being built. */
-    private static final int READS_PER_LANE = 2;
-
-    private static final Reply.Failure BUSY = FailureKind.BUSY.failure("too many partitions are being read; try again");
+    /** With less, a single read of the largest range could wait for the memory that it holds itself. */
+    private static final long BUDGET_BYTES_MIN = 4 * StreamReplies.RANGE_BYTES_MAX;
 
     private final KafkaNode node;
-    private final List<Semaphore> lanes = Stream.generate(() -> new Semaphore(READS_PER_LANE, true))
-            .limit(LANES)
-            .toList();
+    private final SharedBudget budget;
+    private final DatabasePermits permits = new DatabasePermits(READS_PER_DATABASE);
 
-    public PartitionStreams(KafkaNode node) {
+    /** @param budgetBytes the memory for all replies that are being built */
+    public PartitionStreams(KafkaNode node, long budgetBytes) {
         this.node = node;
+        this.budget = new SharedBudget(Math.max(budgetBytes, BUDGET_BYTES_MIN));
     }
 
     @Override
@@ -59,22 +56,17 @@ public final class PartitionStreams implements PartitionReader {
             }
         }
         long timeoutMillis = node.router().requestTimeoutMillis();
-        Semaphore lane = lanes.get(Math.floorMod(session.access().databaseId(), LANES));
-        try {
-            if (!lane.tryAcquire(timeoutMillis, TimeUnit.MILLISECONDS)) {
-                return BUSY;
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return BUSY;
-        }
-        try {
-            StreamReplies replies = new StreamReplies(new CommittedRecords(session, timeoutMillis));
+        return permits.tryRun(session.access().databaseId(), timeoutMillis, () -> replyTo(read, session, timeoutMillis))
+                .orElse(CommittedRecords.BUSY);
+    }
+
+    private Reply replyTo(PartitionRead read, TopicSession session, long timeoutMillis) {
+        int database = session.access().databaseId();
+        try (MemoryReservation memory = new MemoryReservation(budget, database, MEMORY_WAIT_MILLIS)) {
+            StreamReplies replies = new StreamReplies(new CommittedRecords(session, memory, timeoutMillis));
             Reply reply = replies.to(read);
             replies.countConsumed(session);
             return reply;
-        } finally {
-            lane.release();
         }
     }
 

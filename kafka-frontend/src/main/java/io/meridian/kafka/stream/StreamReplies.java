@@ -25,7 +25,7 @@ final class StreamReplies {
     private static final long READ_BYTES_MAX = 4 << 20;
 
     /** A range is returned in full or refused. Its first entry may have any size. */
-    private static final long RANGE_BYTES_MAX = 8 << 20;
+    static final long RANGE_BYTES_MAX = 8 << 20;
 
     private static final Reply.Failure TOO_LARGE =
             new Reply.Failure("ERR the reply would take more than 8 MiB: use COUNT to ask for less at a time");

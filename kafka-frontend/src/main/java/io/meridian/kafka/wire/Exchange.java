@@ -5,7 +5,7 @@ import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicSession;
-import io.meridian.router.budget.SharedBudget;
+import io.meridian.kafka.fetch.MemoryReservation;
 import io.meridian.router.common.Access;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -14,9 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.network.ClientInformation;
@@ -41,8 +39,7 @@ import org.slf4j.LoggerFactory;
 final class Exchange implements KafkaCall {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final ListenerName LISTENER = new ListenerName("KAFKA");
-    private static final long RESERVE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long RESERVE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MEMORY_WAIT_MILLIS = 200;
 
     /** Smaller responses need no budget. */
     private static final int SMALL_BYTES_MAX = 4 * 1024;
@@ -53,7 +50,7 @@ final class Exchange implements KafkaCall {
     private final Optional<Access> access;
     private final int database;
     private final AtomicLong parsedBytes = new AtomicLong();
-    private final AtomicLong responseBytes = new AtomicLong();
+    private final MemoryReservation responseMemory;
     private @Nullable RequestContext context;
     private @Nullable AbstractRequest request;
     private volatile boolean omitsResponse;
@@ -85,6 +82,7 @@ final class Exchange implements KafkaCall {
         this.frame = frame;
         this.access = access;
         this.database = access.map(Access::databaseId).orElse(0);
+        this.responseMemory = new MemoryReservation(port.responses(), database, MEMORY_WAIT_MILLIS);
     }
 
     /** Parses the request and runs its handler, which may block. The result never fails. */
@@ -204,48 +202,26 @@ final class Exchange implements KafkaCall {
 
     /** Replaces the reservation with the actual size. Returns false if the response must be dropped. */
     private boolean chargeResponse(int bytes) {
-        long needed = bytes <= SMALL_BYTES_MAX ? 0 : bytes;
-        long reserved = responseBytes.getAndSet(needed);
-        if (needed < reserved) {
-            port.responses().release(database, reserved - needed);
-        }
-        // A handler reserves for its records, and not for the fields around them.
-        return needed <= reserved || port.responses().acquire(database, needed - reserved) || reserved > 0;
+        return responseMemory.resize(bytes <= SMALL_BYTES_MAX ? 0 : bytes);
     }
 
     @Override
     public int reserve(int wantedBytes) {
-        SharedBudget budget = port.responses();
-        long deadlineNanos = System.nanoTime() + RESERVE_NANOS;
-        while (!budget.hasRoom(database)) {
-            if (System.nanoTime() - deadlineNanos >= 0) {
-                return 0;
-            }
-            LockSupport.parkNanos(RESERVE_RETRY_NANOS);
-        }
-        // Consumers ask for 50 MiB by default, and one of them must not take the whole budget.
-        int granted = Math.clamp(budget.bytesMax() / 8, 0, Math.max(0, wantedBytes));
-        var _ = budget.acquire(database, granted);
-        responseBytes.addAndGet(granted);
-        return granted;
+        return responseMemory.reserve(wantedBytes);
     }
 
     /** Returns the request's budget, once its response is complete. */
     void releaseRequest() {
-        release(port.parsed(), parsedBytes);
+        long bytes = parsedBytes.getAndSet(0);
+        if (bytes > 0) {
+            port.parsed().release(database, bytes);
+        }
         request = null;
     }
 
     /** Returns the response's budget, once it is written or dropped. */
     void releaseResponse() {
-        release(port.responses(), responseBytes);
-    }
-
-    private void release(SharedBudget budget, AtomicLong held) {
-        long bytes = held.getAndSet(0);
-        if (bytes > 0) {
-            budget.release(database, bytes);
-        }
+        responseMemory.close();
     }
 
     /** The name that the client has given itself; empty if the request had none or was not parsed. */

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 
 /** Wires the components of topics, and the Kafka port if it is configured. */
 public final class KafkaParts implements AutoCloseable {
-    /** Responses may use up to 1/N of the heap's size, and parsed requests as much again. */
+    /** Responses may use up to 1/N of the heap's size, and so may parsed requests and stream reads. */
     private static final long BUDGET_HEAP_DIVISOR = 16;
 
     /** The same for the responses of the REST API that are being built, and for its consumer instances. */
@@ -70,7 +70,7 @@ public final class KafkaParts implements AutoCloseable {
                 config.kafka().policies());
         router.quotas()
                 .limitTopics(database -> config.kafka().policies().of(database).forCommands());
-        router.servePartitions(new PartitionStreams(node));
+        router.servePartitions(new PartitionStreams(node, heapBytes / BUDGET_HEAP_DIVISOR));
         this.leaders = leaders;
         leaders.register(Shards.SERVICE, shards);
         this.groups = GroupCoordinator.of(leaders);
