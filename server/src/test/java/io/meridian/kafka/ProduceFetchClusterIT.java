@@ -82,6 +82,10 @@ class ProduceFetchClusterIT {
             assertThat(offsetsOf(remote.fetch(0))).hasSize(4);
             assertThat(remote.fetch(5).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
             assertThat(later.fetch(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+            // The topic may have got a third partition meanwhile. That does not concern its first one.
+            assertThat(remote.listOffsets(OffsetLookup.EARLIEST, 0, 2))
+                    .extracting(found -> Errors.forCode(found.errorCode()))
+                    .containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.kafka.fetch.OffsetLookup;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -133,16 +134,22 @@ record RawPartition(RawKafka raw, String topic, int index) {
     }
 
     ListOffsetsPartitionResponse listOffset(long timestamp) {
-        ListOffsetsPartition partition =
-                new ListOffsetsPartition().setPartitionIndex(index).setTimestamp(timestamp);
+        return listOffsets(timestamp, index).getFirst();
+    }
+
+    /** One request about several partitions of the topic. */
+    List<ListOffsetsPartitionResponse> listOffsets(long timestamp, int... indexes) {
+        List<ListOffsetsPartition> partitions = Arrays.stream(indexes)
+                .mapToObj(each ->
+                        new ListOffsetsPartition().setPartitionIndex(each).setTimestamp(timestamp))
+                .toList();
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(-1)
-                .setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(List.of(partition))));
+                .setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(partitions)));
         return raw.call(request, 7, ListOffsetsResponseData.class)
                 .topics()
                 .getFirst()
-                .partitions()
-                .getFirst();
+                .partitions();
     }
 
     long endOffset() {

@@ -6,7 +6,11 @@ import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.router.common.Access;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ApiError;
 
 /**
  * A client's access to the topics of its database. Its operations run in the client's router session, so quotas, moves,
@@ -35,13 +39,29 @@ public interface TopicSession {
     <R> R write(TopicOperation<R> write);
 
     /**
-     * Reads from the nearest replica, which has this session's own writes but may lack others. Confirm with
-     * {@link #readLatest} before telling a client that a topic or an offset does not exist.
+     * Reads from the nearest replica, which has this session's own writes but may lack others. Use
+     * {@link #readConfirmed} if a client may be told that a topic or an offset does not exist.
      */
     <R> R read(TopicOperation.Read<R> query);
 
     /** Reads linearizably. Later reads of the session see at least this state. */
     <R> R readLatest(TopicOperation.Read<R> query);
+
+    /**
+     * Reads from the nearest replica, and again linearizably if a lagging replica could have given that result wrongly.
+     * A region that is cut off from the database's home does not wait for the second read.
+     *
+     * @param request selects the code of the confirmation error
+     */
+    <R> Confirmed<R> readConfirmed(TopicOperation.Read<R> query, Predicate<R> needsConfirmation, ApiKeys request);
+
+    /**
+     * The result of {@link #readConfirmed}.
+     *
+     * @param confirmationError why the linearizable read failed. The result is then the nearest replica's, and the
+     *     client must get this error for each part that needed confirmation
+     */
+    record Confirmed<R>(R result, Optional<ApiError> confirmationError) {}
 
     /** Counts the request as a command, unless it has been counted. Throws if a quota refuses it. */
     void countRequest();

@@ -12,6 +12,7 @@ import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.TopicIds;
 import io.meridian.kafka.api.TopicRights;
+import io.meridian.kafka.api.TopicSession.Confirmed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,7 @@ final class TopicMetadata {
         this.call = call;
         this.request = request;
         this.brokers = brokers;
-        this.lookup = new TopicLookup(node.router(), call.session());
+        this.lookup = new TopicLookup(call.session());
         this.admin = TopicAdmin.of(node, call);
         this.rights = call.session().rights();
     }
@@ -93,7 +94,7 @@ final class TopicMetadata {
     }
 
     private List<MetadataResponseTopic> describe(List<Topic.Ref> wanted) {
-        TopicLookup.Found found;
+        Confirmed<ReadTopics.Result> found;
         try {
             found = lookup.find(wanted);
         } catch (CommandException unreadable) {
@@ -113,8 +114,9 @@ final class TopicMetadata {
                 boolean isVisible = rights.mayDescribe(topic.name());
                 described.add(completedFuture(
                         isVisible ? describe(topic, epoch) : failed(ref, Errors.TOPIC_AUTHORIZATION_FAILED)));
-            } else if (found.doubt().isPresent()) {
-                described.add(completedFuture(failed(ref, found.doubt().get().error())));
+            } else if (found.confirmationError().isPresent()) {
+                described.add(completedFuture(
+                        failed(ref, found.confirmationError().get().error())));
             } else {
                 described.add(createIfAllowed(ref, epoch));
             }

@@ -2,12 +2,12 @@
 package io.meridian.kafka.fetch;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.CommandException;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.api.TopicSession.Confirmed;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -27,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 public record BatchFetcher(TopicSession session, FetchMemory memory) {
     private static final long WAIT_MILLIS_MAX = 60_000;
 
-    /** The errors that a later state may not give. */
+    /** Errors that a lagging replica may report wrongly. */
     private static final Set<Errors> DOUBTFUL = EnumSet.of(
             Errors.UNKNOWN_TOPIC_OR_PARTITION,
             Errors.UNKNOWN_TOPIC_ID,
@@ -89,19 +90,20 @@ public record BatchFetcher(TopicSession session, FetchMemory memory) {
         ReadPartitions query = new ReadPartitions(positions.stream()
                 .map(each -> new ReadPartitions.Position(each.topic(), each.partition(), each.offset()))
                 .toList());
-        List<FetchedBatches> nearest = judge(positions, session.read(query));
-        if (nearest.stream().noneMatch(each -> DOUBTFUL.contains(each.error()))) {
-            return nearest;
-        }
-        try {
-            return judge(positions, session.readLatest(query));
-        } catch (CommandException unconfirmed) {
-            FetchedBatches failed = FetchedBatches.failed(
-                    KafkaErrors.of(unconfirmed, ApiKeys.FETCH).error());
-            return nearest.stream()
-                    .map(each -> DOUBTFUL.contains(each.error()) ? failed : each)
-                    .toList();
-        }
+        Confirmed<List<ReadPartitions.Result>> states =
+                session.readConfirmed(query, nearest -> needsConfirmation(positions, nearest), ApiKeys.FETCH);
+        List<FetchedBatches> found = judge(positions, states.result());
+        states.confirmationError()
+                .map(error -> FetchedBatches.failed(error.error()))
+                .ifPresent(failed -> found.replaceAll(each -> DOUBTFUL.contains(each.error()) ? failed : each));
+        return found;
+    }
+
+    private boolean needsConfirmation(List<FetchPosition> positions, List<ReadPartitions.Result> states) {
+        // Most fetches have no error, and skip the check of the rights here.
+        return IntStream.range(0, states.size())
+                        .anyMatch(i -> DOUBTFUL.contains(errorOf(positions.get(i), states.get(i))))
+                && judge(positions, states).stream().anyMatch(each -> DOUBTFUL.contains(each.error()));
     }
 
     private List<FetchedBatches> judge(List<FetchPosition> positions, List<ReadPartitions.Result> states) {

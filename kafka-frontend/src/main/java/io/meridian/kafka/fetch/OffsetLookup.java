@@ -8,12 +8,15 @@ import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.api.TopicSession.Confirmed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /** Finds the start and the end of partitions, and the offsets of their records by time. For the session's thread. */
 public record OffsetLookup(TopicSession session) {
@@ -45,32 +48,36 @@ public record OffsetLookup(TopicSession session) {
     /** Returns an item for each query. All but the start are as of the latest state. */
     public List<Found> find(List<Query> queries, boolean isCommittedOnly) {
         session.policy().checkRequestSize(queries.size());
-        List<ReadBounds.Result> bounds = boundsOf(queries);
+        Confirmed<List<ReadBounds.Result>> read = boundsOf(queries);
+        List<ReadBounds.Result> bounds = read.result();
         TopicRights rights = session.rights();
         List<Found> found = new ArrayList<>(queries.size());
         for (int i = 0; i < queries.size(); i++) {
             Query query = queries.get(i);
-            Errors error = rights.mayDescribe(query.topic)
-                    ? errorOf(query.leaderEpoch, bounds.get(i))
-                    : Errors.TOPIC_AUTHORIZATION_FAILED;
+            Errors error = errorOf(query.leaderEpoch, bounds.get(i));
+            if (!rights.mayDescribe(query.topic)) {
+                error = Errors.TOPIC_AUTHORIZATION_FAILED;
+            } else if (error != Errors.NONE) {
+                error = read.confirmationError().map(ApiError::error).orElse(error);
+            }
             found.add(error == Errors.NONE ? answer(query, bounds.get(i), isCommittedOnly) : Found.nothing(error));
         }
         return found;
     }
 
-    private List<ReadBounds.Result> boundsOf(List<Query> queries) {
+    private Confirmed<List<ReadBounds.Result>> boundsOf(List<Query> queries) {
         ReadBounds read = new ReadBounds(queries.stream()
                 .map(query -> new ReadBounds.Wanted(query.topic, query.partition))
                 .toList());
         // An outdated start is harmless, and lets a region that is cut off from home read what it has.
         if (queries.stream().allMatch(query -> query.timestamp == EARLIEST)) {
-            List<ReadBounds.Result> nearest = session.read(read);
-            if (IntStream.range(0, queries.size())
-                    .allMatch(i -> errorOf(queries.get(i).leaderEpoch, nearest.get(i)) == Errors.NONE)) {
-                return nearest;
-            }
+            return session.readConfirmed(
+                    read,
+                    nearest -> IntStream.range(0, queries.size())
+                            .anyMatch(i -> errorOf(queries.get(i).leaderEpoch, nearest.get(i)) != Errors.NONE),
+                    ApiKeys.LIST_OFFSETS);
         }
-        return session.readLatest(read);
+        return new Confirmed<>(session.readLatest(read), Optional.empty());
     }
 
     static Errors errorOf(int leaderEpoch, ReadBounds.Result bounds) {

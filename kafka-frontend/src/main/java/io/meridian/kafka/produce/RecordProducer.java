@@ -4,12 +4,14 @@ package io.meridian.kafka.produce;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.rest.AppendAll;
 import io.meridian.kafka.admin.TopicAdmin;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.api.TopicSession.Confirmed;
 import io.meridian.kafka.cluster.TopicLookup;
 import io.meridian.router.Router;
 import java.util.BitSet;
@@ -80,14 +82,14 @@ public final class RecordProducer {
                 throw Errors.TOPIC_AUTHORIZATION_FAILED.exception("the user may not produce to topic " + name);
             }
         }
-        TopicLookup.Found found = new TopicLookup(router, admin.session())
+        Confirmed<ReadTopics.Result> found = new TopicLookup(admin.session())
                 .find(names.stream().map(Topic.Ref::of).toList());
         Map<String, Topic> topics = new HashMap<>();
         found.result().topics().forEach(topic -> topics.put(topic.name(), topic));
         for (String name : names) {
             topics.computeIfAbsent(name, _ -> {
-                found.doubt().ifPresent(doubt -> {
-                    throw doubt.exception();
+                found.confirmationError().ifPresent(error -> {
+                    throw error.exception();
                 });
                 if (!admin.mayCreateAutomatically(name)) {
                     throw Topic.Ref.of(name).unknown();

@@ -9,6 +9,7 @@ import io.meridian.http.Request;
 import io.meridian.kafka.admin.TopicAdmin;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.api.TopicSession.Confirmed;
 import io.meridian.kafka.cluster.TopicLookup;
 import io.meridian.kafka.fetch.FetchMemory;
 import io.meridian.kafka.fetch.MemoryReservation;
@@ -94,7 +95,7 @@ final class RestCall {
     }
 
     TopicLookup lookup() {
-        return new TopicLookup(node.router(), session);
+        return new TopicLookup(session);
     }
 
     RecordEncoding encoding() {
@@ -126,12 +127,14 @@ final class RestCall {
                         "the user may not do this with topic " + topic.name());
             }
         }
-        TopicLookup.Found found = lookup().find(wanted);
+        Confirmed<ReadTopics.Result> found = lookup().find(wanted);
         Map<String, Topic> topics =
                 found.result().topics().stream().collect(Collectors.toMap(Topic::name, topic -> topic));
         for (Topic.Ref topic : wanted) {
             if (!topics.containsKey(topic.name())) {
-                throw found.doubt().<RuntimeException>map(ApiError::exception).orElseGet(topic::unknown);
+                throw found.confirmationError()
+                        .<RuntimeException>map(ApiError::exception)
+                        .orElseGet(topic::unknown);
             }
         }
         return topics;

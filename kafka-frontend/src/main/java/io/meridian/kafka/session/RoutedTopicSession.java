@@ -2,12 +2,14 @@
 package io.meridian.kafka.session;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.TopicOperation;
+import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.TopicPolicy;
 import io.meridian.kafka.api.TopicRights;
@@ -18,14 +20,21 @@ import io.meridian.router.common.Access;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Layouts;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** A {@link TopicSession} whose operations are internal commands of a router session. */
 public final class RoutedTopicSession implements TopicSession {
     /** A query that does nothing but count. */
     private static final ReadBounds NOTHING = new ReadBounds(List.of());
+
+    /** Longer than an election. After it, a linearizable read would only make the client wait for its timeout. */
+    private static final long CUT_OFF_MILLIS = 5_000;
 
     private final KafkaNode node;
     private final CommandChannel channel;
@@ -106,6 +115,31 @@ public final class RoutedTopicSession implements TopicSession {
     @Override
     public <R> R readLatest(TopicOperation.Read<R> query) {
         return run(query, Consistency.LINEARIZABLE);
+    }
+
+    @Override
+    public <R> Confirmed<R> readConfirmed(
+            TopicOperation.Read<R> query, Predicate<R> needsConfirmation, ApiKeys request) {
+        R nearest = read(query);
+        if (!needsConfirmation.test(nearest)) {
+            return new Confirmed<>(nearest, Optional.empty());
+        }
+        try {
+            requireHomeReachable();
+            return new Confirmed<>(readLatest(query), Optional.empty());
+        } catch (CommandException | NotLeaderOrFollowerException failed) {
+            return new Confirmed<>(nearest, Optional.of(KafkaErrors.of(failed, request)));
+        }
+    }
+
+    private void requireHomeReachable() {
+        String group = group();
+        boolean isCutOff = node.router().views().stream()
+                .anyMatch(view ->
+                        view.group().equals(group) && view.hasState() && view.leaderSilenceMillis() > CUT_OFF_MILLIS);
+        if (isCutOff) {
+            throw new NotLeaderOrFollowerException("the database's home region cannot be reached");
+        }
     }
 
     private <R> R run(TopicOperation.Read<R> query, Consistency level) {
