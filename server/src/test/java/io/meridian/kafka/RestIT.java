@@ -68,7 +68,9 @@ class RestIT {
     @Test
     void onlyALoginOnItsOwnPathsSelectsTheApi() {
         KafkaRest bearer = withoutLogin().with("Authorization", "Bearer " + TOKEN);
-        assertThat(bearer.get("/topics").text()).contains("Command is not available");
+        assertThat(bearer.get("/topics").text()).contains("Command is not available", "needs HTTP Basic");
+        assertThat(bearer.get("/produce/t/a").text()).contains("needs HTTP Basic");
+        assertThat(bearer.get("/nonsense").text()).doesNotContain("Kafka");
         assertThat(rest().get("/topics?_token=" + TOKEN).text()).contains("Command is not available");
         assertThat(rest().get("/ping").text()).contains("invalid or missing auth token");
         assertThat(withoutLogin().get("/topics").text()).contains("invalid or missing auth token");
@@ -111,7 +113,8 @@ class RestIT {
         afterGoodRecord.apply("{'value':'" + "c".repeat(2 << 20) + "'}").assertError(413, "max.message.bytes");
         afterGoodRecord.apply("{},".repeat(10_000)).assertError(413, "10000 elements");
         afterGoodRecord.apply("[".repeat(100)).assertError(413, "nested too deeply");
-        rest.post("/produce", "{'topic':'a b','value':'c'}").assertError(400, "a topic's name");
+        rest.post("/produce", "{'topic':'a b','value':'c'}").assertError(400, "invalid topic name");
+        rest.post("/produce", "{'value':'c'}").assertError(400, "'topic' is required");
         rest.post("/produce", "").assertError(400, "expected a record");
 
         assertThat(fetch(rest, 0).each("value")).containsExactly("a");
@@ -120,13 +123,18 @@ class RestIT {
     @Test
     void badReadsAndCommitsAreRefused() {
         KafkaRest rest = rest();
-        fetch(rest, 0).assertError(404, topic);
+        fetch(rest, 0).assertError(404, "topic " + topic + " does not exist");
         rest.get("/consume/g/i/" + topic).assertError(404, topic);
         rest.produce(topic, 0, "a");
 
         fetch(rest, 2).assertError(400, "from 0 to 1");
         rest.post("/fetch", "{}").assertError(400, "topicPartitionOffsets");
-        rest.post("/offsets/soon", "[]").assertError(400, "'timestamp'");
+        rest.post("/offsets/soon", "[]").assertError(400, "earliest, latest or a timestamp");
+        rest.post("/fetch", "{'topic':'" + topic + "','partition':5,'offset':0}")
+                .assertError(404, "topic " + topic + " has no partition 5");
+        rest.with("Kafka-Session-Timeout-Ms", "1")
+                .get("/consume/g/i/" + topic)
+                .assertError(400, "from 6000 to 1800000");
         rest.post("/offsets/latest", "{'topic':'%s','partition':1}".formatted(topic))
                 .assertError(404, "no partition 1");
         rest.post("/consume/g/i", "{}").assertError(400, "'topics'");

@@ -98,17 +98,14 @@ record ConsumerEndpoints(InstanceService instances) {
                 };
         return new Settings(
                 isAutoCommit,
-                millisOf(headers, "Kafka-Auto-Commit-Interval", AUTO_COMMIT_MILLIS),
+                millisOf(headers, "Kafka-Auto-Commit-Interval", AUTO_COMMIT_MILLIS, 0, Integer.MAX_VALUE),
                 reset,
-                Math.clamp(
-                        millisOf(headers, "Kafka-Session-Timeout-Ms", SESSION_MILLIS),
-                        SESSION_MILLIS_MIN,
-                        SESSION_MILLIS_MAX));
+                millisOf(headers, "Kafka-Session-Timeout-Ms", SESSION_MILLIS, SESSION_MILLIS_MIN, SESSION_MILLIS_MAX));
     }
 
-    private static int millisOf(HttpHeaders headers, String name, int fallback) {
+    private static int millisOf(HttpHeaders headers, String name, int fallback, int min, int max) {
         String text = headers.get(name);
-        return text == null ? fallback : (int) JsonInput.parseNumber(name, text, Integer.MAX_VALUE);
+        return text == null ? fallback : (int) JsonInput.parseNumber(name, text, min, max);
     }
 
     Response commit(RestCall call) {

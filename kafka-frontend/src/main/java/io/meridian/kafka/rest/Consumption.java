@@ -57,7 +57,7 @@ record Consumption(
                     return response;
                 }
             } else {
-                page.throwIf(error -> !BAD_POSITION.contains(error));
+                page.throwIf(call, error -> !BAD_POSITION.contains(error));
                 if (!page.advances().isEmpty()) {
                     var _ = ask(new InstanceCalls.Settle(name, newClaimId(), page.advances()));
                 }

@@ -81,6 +81,9 @@ record JsonInput(JsonNode node) {
     }
 
     String asText(String what) {
+        if (node.isMissingNode()) {
+            throw HttpException.badRequest("'" + what + "' is required");
+        }
         if (!node.isTextual()) {
             throw HttpException.badRequest("'" + what + "' must be a string");
         }
@@ -106,15 +109,19 @@ record JsonInput(JsonNode node) {
     }
 
     static long parseNumber(String what, String text, long max) {
+        return parseNumber(what, text, 0, max);
+    }
+
+    static long parseNumber(String what, String text, long min, long max) {
         try {
             long number = Long.parseLong(text.strip());
-            if (number >= 0 && number <= max) {
+            if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException _) {
             // The same error as for a number out of range.
         }
-        throw HttpException.badRequest("'" + what + "' must be a whole number from 0 to " + max);
+        throw HttpException.badRequest("'" + what + "' must be a whole number from " + min + " to " + max);
     }
 
     TopicPartition partition() {

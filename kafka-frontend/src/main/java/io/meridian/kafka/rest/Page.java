@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -66,18 +67,31 @@ record Page(List<PartitionOffset> positions, List<FetchedRecords> results) {
     }
 
     /** Throws the error of the first partition that has one of these. */
-    void throwIf(Predicate<Errors> isFatal) {
+    void throwIf(RestCall call, Predicate<Errors> isFatal) {
         for (int i = 0; i < results.size(); i++) {
             FetchedRecords result = results.get(i);
             if (result.error() != Errors.NONE && isFatal.test(result.error())) {
-                String reason = result.error() == Errors.OFFSET_OUT_OF_RANGE
-                        ? "the offset must be from " + result.startOffset() + " to " + result.endOffset()
-                        : result.error().message();
+                PartitionOffset at = positions.get(i);
+                String topic = at.topic().name();
+                if (result.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+                    // Its error says whether the topic or only the partition is missing.
+                    call.requirePartitions(List.of(new TopicPartition(topic, at.partition())), _ -> true);
+                }
                 throw result.error()
-                        .exception("partition " + positions.get(i).partition() + " of topic "
-                                + positions.get(i).topic().name() + ": " + reason);
+                        .exception("partition " + at.partition() + " of topic " + topic + ": " + reasonOf(result));
             }
         }
+    }
+
+    /** Kafka's own texts speak of brokers, and would mislead a client of this API. */
+    private static String reasonOf(FetchedRecords failed) {
+        return switch (failed.error()) {
+            case OFFSET_OUT_OF_RANGE -> "the offset must be from " + failed.startOffset() + " to " + failed.endOffset();
+            case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID -> "it did not exist when it was read";
+            case TOPIC_AUTHORIZATION_FAILED -> "the user may not consume this topic";
+            case CORRUPT_MESSAGE -> "the records at this offset are lost";
+            default -> "the records cannot be read now (" + failed.error().name() + ")";
+        };
     }
 
     /** Meters the records, once it is certain that they are returned. */

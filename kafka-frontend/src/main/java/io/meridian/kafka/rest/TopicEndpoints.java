@@ -33,7 +33,7 @@ final class TopicEndpoints {
         while (true) {
             Page page = Page.read(
                     call, positions, Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
-            page.throwIf(_ -> true);
+            page.throwIf(call, _ -> true);
             if (page.hasRecords() || page.advances().isEmpty() || !call.mayWait()) {
                 page.countConsumed(call.session());
                 return page.toResponse(encoding);
@@ -52,7 +52,7 @@ final class TopicEndpoints {
                 switch (when) {
                     case "earliest" -> OffsetLookup.EARLIEST;
                     case "latest" -> OffsetLookup.LATEST;
-                    default -> JsonInput.parseNumber("timestamp", when, Long.MAX_VALUE);
+                    default -> timestampOf(when);
                 };
         List<TopicPartition> partitions =
                 call.body().items().stream().map(JsonInput::partition).toList();
@@ -65,6 +65,14 @@ final class TopicEndpoints {
                         true);
         found.forEach(each -> each.error().maybeThrow());
         return RestJson.offsets(partitions, i -> found.get(i).offset());
+    }
+
+    private static long timestampOf(String text) {
+        try {
+            return JsonInput.parseNumber("timestamp", text, Long.MAX_VALUE);
+        } catch (HttpException _) {
+            throw HttpException.badRequest("the path must end in earliest, latest or a timestamp in milliseconds");
+        }
     }
 
     static Response topics(RestCall call) {

@@ -5,6 +5,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Set;
 
 /** The error texts of the REST API, which follow Upstash's where it has one, and their HTTP status codes. */
 public final class RestErrors {
@@ -56,6 +57,19 @@ public final class RestErrors {
 
     private static final String SIZE_LINK =
             ". See https://docs.upstash.com/redis/troubleshooting/max_request_size_exceeded for details";
+
+    /** The first path segments of the Kafka REST API. Without HTTP Basic they are taken for Redis commands. */
+    private static final Set<String> KAFKA_ROOTS = Set.of(
+            "produce",
+            "webhook",
+            "fetch",
+            "offsets",
+            "topics",
+            "consume",
+            "commit",
+            "committed",
+            "delete-consumer",
+            "consumers");
 
     private RestErrors() {}
 
@@ -149,10 +163,14 @@ public final class RestErrors {
         String detail = failure.detail();
         int end = detail.indexOf('\'');
         // A script may return any error, including one that merely starts like this one.
-        return end < 0
-                ? failure
-                : new Reply.Failure("ERR Command is not available: '" + detail.substring(0, end)
-                        + "'. See docs/compatibility.md of Meridian for details");
+        if (end < 0) {
+            return failure;
+        }
+        String name = detail.substring(0, end);
+        String hint = KAFKA_ROOTS.contains(name)
+                ? "The Kafka REST API needs HTTP Basic authentication; see docs/kafka-rest.md"
+                : "See docs/compatibility.md";
+        return new Reply.Failure("ERR Command is not available: '" + name + "'. " + hint + " of Meridian for details");
     }
 
     /**

@@ -68,7 +68,7 @@ public record Topic(String name, Id id, int partitions, TopicConfig config, long
     /** The error for a name that is not valid. It does not quote the name, which may be of any length. */
     public static CommandException invalidName() {
         return TopicError.INVALID_TOPIC_EXCEPTION.because(
-                "a topic's name has 1 to " + NAME_LENGTH_MAX + " letters, digits, '.', '_' and '-'");
+                "invalid topic name: use 1 to " + NAME_LENGTH_MAX + " letters, digits, '.', '_' or '-'");
     }
 
     private static boolean isNameCharacter(int each) {
