@@ -4,6 +4,7 @@ package io.meridian.kafka.leader;
 import io.grpc.Channel;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Bytes;
+import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.router.Router;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 
-/** This node's {@link LeaderService}s, and the way to those of the other nodes. Thread-safe. */
+/** This node's {@link LeaderService}s, and clients for those of other nodes. Thread-safe. */
 public final class LeaderServices implements AutoCloseable {
     /** How often a waiting caller checks that it has asked the right node: a deposed leader may never respond. */
     private static final long CHECK_MILLIS = 250;
@@ -37,8 +38,8 @@ public final class LeaderServices implements AutoCloseable {
     public record Request(String service, int database, Bytes body, boolean isIdempotent, long waitMillis) {}
 
     /** @param channels returns the channel to a node */
-    public LeaderServices(Router router, Function<String, Channel> channels) {
-        this.groups = new MainGroups(router, new GroupCalls(router));
+    public LeaderServices(Router router, TopicPolicies policies, Function<String, Channel> channels) {
+        this.groups = new MainGroups(router, policies, new GroupCalls(router));
         this.channels = channels;
     }
 

@@ -6,7 +6,6 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.topic.TopicOperation;
-import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.budget.TimeBudgets;
@@ -64,14 +63,14 @@ public final class Leadership {
     }
 
     /**
-     * Runs a write, or a linearizable read, outside any client's session and quotas. It reaches whichever node leads
-     * the group by then, so the operation needs its own fence. Blocks.
+     * Runs a write, or a linearizable read, with the database's limits for topics but without counting as a command.
+     * It reaches whichever node leads the group by then, so the operation needs its own fence. Blocks.
      *
      * @throws CommandException if the operation is refused
      * @throws ControlException if the group does not answer
      */
     public <R> R run(TopicOperation<R> operation) {
-        Args line = TopicCommands.lineOf(operation, TopicLimits.DEFAULT);
+        Args line = TopicCommands.lineOf(operation, groups.limitsOf(database));
         Reply reply = operation instanceof TopicOperation.Read
                 ? groups.calls().read(route.name(), database, line).reply()
                 : groups.calls().write(route.name(), database, line).reply();

@@ -2,12 +2,14 @@
 package io.meridian.kafka.leader;
 
 import io.meridian.control.common.GroupCalls;
+import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.router.Router;
 import io.meridian.router.route.GroupRoute;
 import java.util.Optional;
 
 /** Finds the group that has a database's topics. Thread-safe. */
-record MainGroups(Router router, GroupCalls calls) {
+record MainGroups(Router router, TopicPolicies policies, GroupCalls calls) {
     /** Empty for an unknown database, and while its group is below the feature level of topics. */
     Optional<GroupRoute> routeOf(int database) {
         return router.catalog()
@@ -15,6 +17,15 @@ record MainGroups(Router router, GroupCalls calls) {
                 .flatMap(found ->
                         calls.route(router.layouts().now(found).groups().getFirst()))
                 .filter(route -> GroupCalls.hasLevel(route.view()));
+    }
+
+    /** A database that has just been deleted gets the limits of a new one. */
+    TopicLimits limitsOf(int database) {
+        return router.catalog()
+                .find(database)
+                .map(policies::of)
+                .orElse(policies.managed())
+                .limits();
     }
 
     Optional<String> leaderOf(int database) {

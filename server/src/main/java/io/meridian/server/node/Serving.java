@@ -195,7 +195,7 @@ public final class Serving implements AutoCloseable {
             this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
             this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
             this.queue = opened(new QueueParts(config, shared, metadata::topology, store, router, catalog));
-            LeaderServices leaders = new LeaderServices(router, channels::to);
+            LeaderServices leaders = new LeaderServices(router, config.kafka().policies(), channels::to);
             this.kafka = opened(new KafkaParts(config, metadata::topology, store, router, leaders, shared.heapBytes()));
             leaderEndpoint.serve(leaders);
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
