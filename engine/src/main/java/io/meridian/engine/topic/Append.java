@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record Append(List<Batch> batches, String transactionalId)
         implements TopicOperation.Write<List<Append.Result>>, Codec.Sized {
-    /** More than the numbers and lengths of a batch, or of the operation itself, take. */
+    /** An upper bound on the encoded size of the fixed fields of a batch, or of the operation itself. */
     private static final int FIELDS_BYTES = 32;
 
     public Append(List<Batch> batches) {
@@ -94,7 +94,7 @@ public record Append(List<Batch> batches, String transactionalId)
         try {
             BatchHeader header = BatchHeader.of(batch);
             if (header.totalBytes() != batch.length() || header.isControl()) {
-                throw TopicError.INVALID_RECORD.because("a partition takes exactly one batch of ordinary records");
+                throw TopicError.INVALID_RECORD.because("expected exactly one non-control batch per partition");
             }
             return header;
         } catch (CorruptBytesException malformed) {
@@ -108,7 +108,7 @@ public record Append(List<Batch> batches, String transactionalId)
                     + " bytes, and max.message.bytes is " + config.batchBytesMax());
         }
         if (batch.hasNullKey && config.compaction().isPresent()) {
-            throw TopicError.INVALID_RECORD.because("a compacted topic takes no record without a key");
+            throw TopicError.INVALID_RECORD.because("records of a compacted topic must have a key");
         }
         TopicConfig.Timestamps allowed = config.timestamps();
         boolean isChecked = !allowed.isAppendTime() && header.maxTimestamp() >= 0;

@@ -133,7 +133,7 @@ public final class PartitionLog {
         return active.length() >= AMPLE_SEGMENT_BYTES || totals.segments() < allowed;
     }
 
-    /** Has the maintenance review this partition at this time or within a second after it, at the latest. */
+    /** Schedules a check of this partition for no later than a second after this time. */
     public void reviewBy(long millis) {
         state.reviews().add(key, millis);
     }

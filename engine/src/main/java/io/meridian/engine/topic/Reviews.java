@@ -25,14 +25,14 @@ public final class Reviews {
         this.tables = state.tables();
     }
 
-    /** Has a partition reviewed at the first tick from this time on, unless a review is due earlier. */
+    /** Schedules a check of a partition for the first tick from this time on, unless one is due earlier. */
     void add(Key partition, long millis) {
         if (millis < Long.MAX_VALUE - TICK_MILLIS) {
             schedule(partition, Math.ceilDiv(Math.max(millis, state.nowMillis() + 1), TICK_MILLIS) * TICK_MILLIS);
         }
     }
 
-    /** Has a partition reviewed at once, to continue work that was too much for one step. */
+    /** Schedules an immediate check of a partition, to continue work that was too much for one step. */
     void resume(Key partition) {
         schedule(partition, state.nowMillis());
     }
@@ -53,7 +53,7 @@ public final class Reviews {
         });
     }
 
-    /** Has all partitions reviewed that have had records, and whose keys start with a prefix. */
+    /** Schedules a check of all partitions that have had records, and whose keys start with a prefix. */
     public void addAll(Key prefix) {
         firstPartition(prefix, prefix).ifPresent(first -> {
             tables.put(TopicTables.SWEEPS, prefix, first.bytes());

@@ -84,7 +84,7 @@ final class Items {
 
     static void requireFew(int count) {
         if (count > MAX) {
-            throw new PolicyViolationException("a request may name at most " + MAX + " topics or partitions");
+            throw new PolicyViolationException("too many topics or partitions in the request; the limit is " + MAX);
         }
     }
 }

@@ -20,7 +20,7 @@ public record TopicPolicy(TopicLimits limits, boolean createsTopics, int default
     public void checkRequestSize(int partitions) {
         int max = Math.max(REQUEST_PARTITIONS_MAX, limits.partitions());
         if (partitions > max) {
-            throw new InvalidRequestException("a request may name at most " + max + " partitions");
+            throw new InvalidRequestException("too many partitions in the request; the limit is " + max);
         }
     }
 

@@ -127,7 +127,7 @@ final class BatchLoader {
                 if (batches.isEmpty()) {
                     throw unreadable;
                 }
-                // The consumer meets the failure when it gets there.
+                // The next fetch starts at this segment, and reports the failure.
                 break;
             }
             batches = concatenate(batches, more);

@@ -143,7 +143,7 @@ public final class GroupAdministration {
 
     static void requireFewGroups(int count) {
         if (count > GROUPS_MAX) {
-            throw Errors.INVALID_REQUEST.exception("a request may name " + GROUPS_MAX + " groups");
+            throw Errors.INVALID_REQUEST.exception("too many groups in the request; the limit is " + GROUPS_MAX);
         }
     }
 }

@@ -251,7 +251,7 @@ public final class GroupOffsets {
     private static void requireFewPartitions(GroupCaller caller, IntStream counts) {
         int limit = Math.max(PARTITIONS_MAX, caller.session().policy().limits().partitions());
         if (counts.sum() > limit) {
-            throw Errors.INVALID_REQUEST.exception("a request may name " + limit + " partitions");
+            throw Errors.INVALID_REQUEST.exception("too many partitions in the request; the limit is " + limit);
         }
     }
 }

@@ -91,7 +91,8 @@ final class ShardClient {
     private ShardRequest.Response send(Sender sender, ApiMessage request, Optional<ShardRequest.TopicAccess> access) {
         GroupApi api = GroupApi.of(request);
         if (request.size(new ObjectSerializationCache(), (short) api.maxVersion()) > REQUEST_BYTES_MAX) {
-            throw Errors.INVALID_REQUEST.exception("a request about groups may have " + REQUEST_BYTES_MAX + " bytes");
+            throw Errors.INVALID_REQUEST.exception(
+                    "the request is too large; the limit is " + REQUEST_BYTES_MAX + " bytes");
         }
         ShardRequest encoded = new ShardRequest(
                 request.apiKey(),

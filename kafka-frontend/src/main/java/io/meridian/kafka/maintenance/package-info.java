@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Has the leader of each group propose its databases' time-driven work, such as retention.
+ * The leader's scheduler for time-driven work, such as retention.
  *
  * <p>Start reading at {@link io.meridian.kafka.maintenance.Maintenance}.
  */

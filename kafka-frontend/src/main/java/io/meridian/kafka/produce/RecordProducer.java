@@ -100,7 +100,7 @@ public final class RecordProducer {
         return topics;
     }
 
-    /** After an unknown outcome, only a result or a refusal by the engine says what has become of the records. */
+    /** Retries after an unknown outcome until the engine accepts or rejects the append. */
     private static List<Append.Result> appendUntilKnown(
             TopicSession session, AppendAll append, BooleanSupplier mayWait) {
         long deadlineNanos = System.nanoTime() + RETRY_NANOS_MAX;

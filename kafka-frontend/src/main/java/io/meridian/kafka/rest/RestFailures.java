@@ -19,7 +19,7 @@ final class RestFailures {
         return switch (error) {
             case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED -> HttpResponseStatus.FORBIDDEN;
             case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID -> HttpResponseStatus.NOT_FOUND;
-            // The group's other members rule this one out.
+            // The instance conflicts with the group's other members.
             case UNRELEASED_INSTANCE_ID,
                     FENCED_INSTANCE_ID,
                     GROUP_ID_NOT_FOUND,

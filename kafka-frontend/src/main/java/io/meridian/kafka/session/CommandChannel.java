@@ -6,7 +6,7 @@ import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ReplySink;
 
-/** The way into a client's router session, from any thread. */
+/** Submits commands to a client's router session, from any thread. */
 public interface CommandChannel {
     /** The client's most recently known access. */
     Access access();

@@ -60,7 +60,7 @@ public final class TransactionApis {
             requireId(call, id);
         }
         if ((request.producerId() == NONE) != (request.producerEpoch() == NONE)) {
-            throw Errors.INVALID_REQUEST.exception("a producer id and its epoch are given together");
+            throw Errors.INVALID_REQUEST.exception("the producer id and the epoch must both be set, or neither");
         }
         Optional<ProducerEpoch> current = request.producerId() == NONE
                 ? Optional.empty()
@@ -81,7 +81,8 @@ public final class TransactionApis {
                 .map(topic -> new TopicPartitions(topic.name(), topic.partitions()))
                 .toList();
         if (topics.stream().mapToInt(topic -> topic.partitions().size()).sum() > PARTITIONS_MAX) {
-            throw Errors.INVALID_REQUEST.exception("a request may name " + PARTITIONS_MAX + " partitions");
+            throw Errors.INVALID_REQUEST.exception(
+                    "too many partitions in the request; the limit is " + PARTITIONS_MAX);
         }
         List<Errors> errors = check(call.session().rights(), topics);
         if (errors.stream().allMatch(Errors.OPERATION_NOT_ATTEMPTED::equals)) {
@@ -149,7 +150,8 @@ public final class TransactionApis {
             throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
         }
         if (id.isEmpty() || id.length() > ID_LENGTH_MAX) {
-            throw Errors.INVALID_REQUEST.exception("a transactional id has 1 to " + ID_LENGTH_MAX + " characters");
+            throw Errors.INVALID_REQUEST.exception(
+                    "the transactional id must have 1 to " + ID_LENGTH_MAX + " characters");
         }
     }
 

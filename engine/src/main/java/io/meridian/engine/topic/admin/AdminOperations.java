@@ -84,7 +84,8 @@ public final class AdminOperations {
             PartitionLog log = state.log(state.topics().require(Topic.Ref.of(topic)), partition);
             TopicConfig config = log.topic().config();
             if (config.compaction().isPresent() && !config.deletes()) {
-                throw TopicError.POLICY_VIOLATION.because("the cleanup.policy of topic " + topic + " lacks delete");
+                throw TopicError.POLICY_VIOLATION.because(
+                        "cannot delete records of topic " + topic + ": its cleanup.policy does not include \"delete\"");
             }
             long end = log.partition().endOffset();
             if (offset < END || offset > end) {

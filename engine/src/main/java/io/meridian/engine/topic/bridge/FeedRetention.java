@@ -41,7 +41,7 @@ public final class FeedRetention implements TopicExtension {
                 });
     }
 
-    /** Has a partition reviewed at the end of this period, in one log entry with all others. */
+    /** Schedules a check of a partition for the end of this period, in one log entry with all others. */
     static void reviewSoon(TopicState state, PartitionLog log) {
         log.reviewBy(endOfPeriod(state));
     }

@@ -96,7 +96,7 @@ public final class CompactionSchedule implements TopicExtension {
         }
     }
 
-    /** Has all partitions reviewed, now or after a pause. A refused write may leave no trace, so none is awaited. */
+    /** Schedules a check of all partitions. It does not wait for a refused write, which may leave no trace. */
     private static void relieveShortage(TopicState state) {
         long dueMillis =
                 lastShortage(state).map(millis -> millis + SHORTAGE_MILLIS).orElse(0L);

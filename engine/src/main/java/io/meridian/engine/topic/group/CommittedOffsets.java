@@ -47,7 +47,11 @@ public final class CommittedOffsets {
     void admit(String group, Topic topic, int partition, CommittedOffset offset) {
         long growth = growthOf(group, find(group, topic, partition), offset);
         if (growth > 0 && (state.isOverdrawn() || groups.totals().offsetBytes() + growth > BYTES_MAX)) {
-            throw TopicError.POLICY_VIOLATION.because("the database has no room for more committed offsets");
+            throw TopicError.POLICY_VIOLATION.because(
+                    state.isOverdrawn()
+                            ? "the database is over its memory limit; delete keys or unused consumer groups"
+                            : "the committed offsets have reached their limit of " + BYTES_MAX
+                                    + " bytes; delete unused consumer groups");
         }
         if (growth > 0) {
             groups.requireShareFor(growth);

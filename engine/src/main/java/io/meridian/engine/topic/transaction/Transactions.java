@@ -142,7 +142,11 @@ final class Transactions {
             throw TopicError.POLICY_VIOLATION.because("the transaction has too many partitions and offsets");
         }
         if (growth > 0 && (state.isOverdrawn() || ids.totals().bytes() + growth > TOTAL_BYTES_MAX)) {
-            throw TopicError.POLICY_VIOLATION.because("the database has no room for larger transactions");
+            throw TopicError.POLICY_VIOLATION.because(
+                    state.isOverdrawn()
+                            ? "the database is over its memory limit; delete keys or end open transactions"
+                            : "the transactions have reached their limit of " + TOTAL_BYTES_MAX
+                                    + " bytes; end open transactions");
         }
         ids.save(
                 id, new Transaction(open.owner(), Status.OPEN, open.number(), open.dueMillis(), open.bytes() + growth));

@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of one database's shard: it claims the groups, loads them, and serves requests in rounds.
+ * Runs one database's group coordinator: it claims the groups, loads them, and serves requests in rounds.
  *
  * <p>A round runs the waiting requests and the due timers, stores all their changes with one fenced write, and only
  * then responds. A round without changes confirms the claim with a linearizable read instead. The shard's memory is
