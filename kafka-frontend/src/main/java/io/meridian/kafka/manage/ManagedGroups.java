@@ -94,7 +94,7 @@ public final class ManagedGroups {
     }
 
     private boolean isHidden(String group) {
-        return !session.rights().mayUseGroup(group);
+        return !session.rights().mayMonitorGroup(group);
     }
 
     private List<ReadGroups.Summary> visibleIn(ReadGroups.Page page) {
