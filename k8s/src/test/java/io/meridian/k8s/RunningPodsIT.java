@@ -156,6 +156,8 @@ class RunningPodsIT {
                         .filter(name -> !name.startsWith(BACKUPS))
                         // These pods form a single region.
                         .filter(name -> !name.startsWith("meridian_wan_"))
+                        // These have series only once Kafka clients have come; TopicUsageIT checks their names.
+                        .filter(name -> !KAFKA_CLIENTS.matcher(name).find())
                         .filter(name -> !metrics.contains("# TYPE " + name + " ")))
                 .isEmpty();
     }
