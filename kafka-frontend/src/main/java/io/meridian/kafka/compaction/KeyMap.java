@@ -11,7 +11,7 @@ import java.security.SecureRandom;
  * The latest offset of each of a bounded number of keys. Not thread-safe.
  *
  * <p>A key is represented by 128 bits of its SHA-256 with a secret salt. So nobody can construct two keys that collide,
- * and a full map has such a pair by chance with a probability below 10<sup>-25</sup>.
+ * and the probability of a collision in a full map is below 10<sup>-25</sup>.
  */
 final class KeyMap {
     /** An entry is two words of the hash and the offset plus one. A free one is all zeros. */
