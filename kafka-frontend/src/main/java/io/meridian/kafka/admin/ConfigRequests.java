@@ -103,16 +103,12 @@ record ConfigRequests(KafkaNode node) {
     }
 
     AlterConfigsResponseData alter(KafkaCall call, AlterConfigsRequestData request) {
-        // A config without a value returns to its default, like one that is not named.
         Stream<Alteration> wanted = request.resources().stream()
                 .map(resource -> new Alteration(
                         resource.resourceType(),
                         resource.resourceName(),
                         () -> resource.configs().stream()
-                                .map(config -> new TopicConfigs.Change(
-                                        config.name(),
-                                        config.value() == null ? OpType.DELETE : OpType.SET,
-                                        config.value()))
+                                .map(config -> changeOf(config.name(), OpType.SET, config.value()))
                                 .toList()));
         return new AlterConfigsResponseData()
                 .setResponses(alter(call, wanted, false, request.validateOnly())
@@ -147,10 +143,14 @@ record ConfigRequests(KafkaNode node) {
         if (operation == null) {
             throw new InvalidRequestException("unknown operation " + config.configOperation());
         }
-        if (config.value() == null && operation != OpType.DELETE) {
+        return changeOf(config.name(), operation, config.value());
+    }
+
+    private static TopicConfigs.Change changeOf(String name, OpType operation, @Nullable String value) {
+        if (value == null && operation != OpType.DELETE) {
             throw new InvalidRequestException("only a deletion may lack a value");
         }
-        return new TopicConfigs.Change(config.name(), operation, config.value());
+        return new TopicConfigs.Change(name, operation, value);
     }
 
     private Stream<Items.Outcome<Alteration, Boolean>> alter(

@@ -206,7 +206,8 @@ public final class TopicConfigs {
             throw new InvalidConfigurationException(key.name + " is not a list, so it can only be set or deleted");
         }
         Set<Object> items = new LinkedHashSet<>((List<?>) (before == null ? key.defaultValue : parse(key, before)));
-        List<?> given = (List<?>) parse(key, change.value);
+        // Only the result has to be valid.
+        List<?> given = (List<?>) ConfigDef.parseType(key.name, requireShort(key, change.value), LIST);
         if (change.operation == OpType.APPEND) {
             items.addAll(given);
         } else {
@@ -215,12 +216,16 @@ public final class TopicConfigs {
         return textOf(key, parse(key, textOf(key, List.copyOf(items))));
     }
 
-    private static Object parse(ConfigDef.ConfigKey key, String text) {
+    private static String requireShort(ConfigDef.ConfigKey key, String text) {
         if (text.length() > VALUE_LENGTH_MAX) {
             throw new InvalidConfigurationException(key.name + " has more than " + VALUE_LENGTH_MAX + " characters");
         }
+        return text;
+    }
+
+    private static Object parse(ConfigDef.ConfigKey key, String text) {
         try {
-            Object parsed = ConfigDef.parseType(key.name, text, key.type);
+            Object parsed = ConfigDef.parseType(key.name, requireShort(key, text), key.type);
             Object value =
                     parsed instanceof List<?> items ? items.stream().distinct().toList() : parsed;
             if (key.validator != null) {

@@ -47,6 +47,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Answers the requests that create, grow, truncate, measure and delete topics. */
 record TopicRequests(KafkaNode node) {
@@ -136,7 +137,7 @@ record TopicRequests(KafkaNode node) {
                 call,
                 request.topics(),
                 CreatePartitionsTopic::name,
-                wanted -> admin.grow(wanted.name(), wanted.count(), request.validateOnly()));
+                wanted -> admin.grow(requirePossible(wanted.name()), wanted.count(), request.validateOnly()));
         return new CreatePartitionsResponseData()
                 .setResults(outcomes.stream()
                         .map(outcome -> new CreatePartitionsTopicResult()
@@ -190,7 +191,15 @@ record TopicRequests(KafkaNode node) {
         if (name == null) {
             throw Topic.Ref.of(id).unknown();
         }
-        return admin.delete(name, id);
+        return admin.delete(requirePossible(name), id);
+    }
+
+    /** When Kafka grows or deletes a topic, it reports an invalid name as an unknown topic. */
+    private static String requirePossible(String name) {
+        if (!Topic.isValidName(name)) {
+            throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
+        }
+        return name;
     }
 
     private record Truncation(String topic, int partition, long offset) {}
@@ -251,6 +260,7 @@ record TopicRequests(KafkaNode node) {
                                         .toList()));
             }
         }
+        directory.topics().removeIf(topic -> topic.partitions().isEmpty());
         long quotaBytes = call.session().policy().limits().diskBytes();
         if (quotaBytes > 0) {
             directory.setTotalBytes(quotaBytes).setUsableBytes(Math.max(0, quotaBytes - usedBytes));

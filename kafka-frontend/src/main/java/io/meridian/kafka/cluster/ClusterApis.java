@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** The requests with which clients discover brokers and topics. To them each database is a cluster. */
 public final class ClusterApis {
     private static final byte BROKER_ENDPOINTS = 1;
+    private static final byte CONTROLLER_ENDPOINTS = 2;
 
     private final KafkaNode node;
 
@@ -63,8 +64,11 @@ public final class ClusterApis {
 
     private DescribeClusterResponseData describeCluster(KafkaCall call, DescribeClusterRequestData request) {
         if (request.endpointType() != BROKER_ENDPOINTS) {
+            Errors error = request.endpointType() == CONTROLLER_ENDPOINTS
+                    ? Errors.MISMATCHED_ENDPOINT_TYPE
+                    : Errors.UNSUPPORTED_ENDPOINT_TYPE;
             return new DescribeClusterResponseData()
-                    .setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())
+                    .setErrorCode(error.code())
                     .setErrorMessage("there are only brokers; use bootstrap.servers");
         }
         Brokers brokers = Brokers.of(node, call);
