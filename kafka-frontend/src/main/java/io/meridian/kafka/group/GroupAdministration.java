@@ -4,6 +4,7 @@ package io.meridian.kafka.group;
 import io.meridian.kafka.api.TopicRights;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
@@ -41,14 +42,14 @@ public final class GroupAdministration {
     public DescribeGroupsResponseData describe(GroupCaller caller, DescribeGroupsRequestData request) {
         DescribeGroupsResponseData response = shard.call(
                 caller,
-                new DescribeGroupsRequestData().setGroups(allowed(caller, request.groups())),
+                new DescribeGroupsRequestData().setGroups(allowed(request.groups(), caller::errorFor)),
                 new DescribeGroupsResponseData());
         if (request.includeAuthorizedOperations()) {
             response.groups().forEach(group -> group.setAuthorizedOperations(operationsOn(caller, group.groupId())));
         }
         forEachRefused(
-                caller,
                 request.groups(),
+                caller::errorFor,
                 (group, error) -> response.groups()
                         .add(new DescribeGroupsResponseData.DescribedGroup()
                                 .setGroupId(group)
@@ -58,19 +59,24 @@ public final class GroupAdministration {
 
     /** Describes groups with the protocol of KIP-848. */
     public ConsumerGroupDescribeResponseData describe(GroupCaller caller, ConsumerGroupDescribeRequestData request) {
+        Function<String, Errors> errorFor = caller::errorForNamed;
         ConsumerGroupDescribeResponseData response = shard.call(
                 caller,
-                new ConsumerGroupDescribeRequestData().setGroupIds(allowed(caller, request.groupIds())),
+                new ConsumerGroupDescribeRequestData().setGroupIds(allowed(request.groupIds(), errorFor)),
                 new ConsumerGroupDescribeResponseData());
         if (request.includeAuthorizedOperations()) {
-            response.groups().forEach(group -> group.setAuthorizedOperations(operationsOn(caller, group.groupId())));
+            response.groups().stream()
+                    .filter(group -> group.errorCode() == Errors.NONE.code())
+                    .forEach(group -> group.setAuthorizedOperations(operationsOn(caller, group.groupId())));
         }
         response.groups()
                 .replaceAll(group -> assignedTopicsOf(group).allMatch(caller.rights()::mayDescribe)
                         ? group
                         : refusal(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED));
         forEachRefused(
-                caller, request.groupIds(), (group, error) -> response.groups().add(refusal(group, error)));
+                request.groupIds(),
+                errorFor,
+                (group, error) -> response.groups().add(refusal(group, error)));
         return response;
     }
 
@@ -120,15 +126,16 @@ public final class GroupAdministration {
         return caller.rights().mayDeleteGroup(group) ? usable | 1 << AclOperation.DELETE.code() : usable;
     }
 
-    private static List<String> allowed(GroupCaller caller, List<String> groups) {
+    private static List<String> allowed(List<String> groups, Function<String, Errors> errorFor) {
         return distinct(groups).stream()
-                .filter(group -> caller.errorFor(group) == Errors.NONE)
+                .filter(group -> errorFor.apply(group) == Errors.NONE)
                 .toList();
     }
 
-    private static void forEachRefused(GroupCaller caller, List<String> groups, BiConsumer<String, Errors> action) {
+    private static void forEachRefused(
+            List<String> groups, Function<String, Errors> errorFor, BiConsumer<String, Errors> action) {
         for (String group : distinct(groups)) {
-            Errors error = caller.errorFor(group);
+            Errors error = errorFor.apply(group);
             if (error != Errors.NONE) {
                 action.accept(group, error);
             }

@@ -39,14 +39,17 @@ public record GroupCaller(TopicSession session, String clientId, InetAddress add
         return rights().mayUseGroup(group) ? Errors.NONE : Errors.GROUP_AUTHORIZATION_FAILED;
     }
 
+    /** The same where the name must not be empty. */
+    Errors errorForNamed(String group) {
+        Errors error = errorFor(group);
+        return error == Errors.NONE && group.isEmpty() ? Errors.INVALID_GROUP_ID : error;
+    }
+
     void requireGroup(String group) {
         errorFor(group).maybeThrow();
     }
 
     void requireNamedGroup(String group) {
-        requireGroup(group);
-        if (group.isEmpty()) {
-            throw Errors.INVALID_GROUP_ID.exception();
-        }
+        errorForNamed(group).maybeThrow();
     }
 }

@@ -33,6 +33,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
@@ -59,14 +60,24 @@ public final class GroupOffsets {
         OffsetCommitRequestData allowed = request.duplicate().setRetentionTimeMs(-1);
         allowed.topics().removeIf(topic -> errorFor(caller, topic.name()) != Errors.NONE);
         OffsetCommitResponseData response = new OffsetCommitResponseData();
-        if (!allowed.topics().isEmpty()) {
-            if (changesAnOffset(caller, allowed)) {
+        List<ReadOffsets.Position> positions = positionsOf(
+                caller,
+                request.groupId(),
+                allowed.topics().stream()
+                        .map(topic -> new ReadOffsets.Wanted(
+                                topic.name(),
+                                topic.partitions().stream()
+                                        .map(OffsetCommitRequestPartition::partitionIndex)
+                                        .toList()))
+                        .toList());
+        if (!positions.isEmpty()) {
+            if (changesAnOffset(positions, allowed)) {
                 caller.session().countRequest();
             }
             var _ = shard.call(caller, allowed, response);
         }
         for (OffsetCommitRequestTopic topic : request.topics()) {
-            Errors error = errorFor(caller, topic.name());
+            Errors error = commitErrorFor(caller, topic.name(), positions);
             if (error != Errors.NONE) {
                 response.topics()
                         .add(new OffsetCommitResponseTopic()
@@ -81,19 +92,35 @@ public final class GroupOffsets {
         return response;
     }
 
-    /** An idle consumer repeats its last commit every few seconds, which is as free as its heartbeats. */
-    private static boolean changesAnOffset(GroupCaller caller, OffsetCommitRequestData request) {
-        List<ReadOffsets.Wanted> wanted = request.topics().stream()
-                .map(topic -> new ReadOffsets.Wanted(
-                        topic.name(),
-                        topic.partitions().stream()
-                                .map(OffsetCommitRequestPartition::partitionIndex)
-                                .toList()))
-                .toList();
+    /**
+     * The group's positions in those of the partitions that exist. A commit without any must not reach the shard, which
+     * would create the group. Only a linearizable read can say that there is none.
+     */
+    private static List<ReadOffsets.Position> positionsOf(
+            GroupCaller caller, String group, List<ReadOffsets.Wanted> wanted) {
+        if (wanted.isEmpty()) {
+            return List.of();
+        }
+        ReadOffsets read = new ReadOffsets(group, Optional.of(wanted));
         caller.session().exemptReads();
+        List<ReadOffsets.Position> positions = caller.session().read(read);
+        if (!positions.isEmpty()) {
+            return positions;
+        }
+        caller.session().countRequest();
+        return caller.session().readLatest(read);
+    }
+
+    /** Why a topic of a commit has not reached the shard; NONE if it has. */
+    private static Errors commitErrorFor(GroupCaller caller, String topic, List<ReadOffsets.Position> positions) {
+        Errors error = errorFor(caller, topic);
+        return error == Errors.NONE && positions.isEmpty() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : error;
+    }
+
+    /** An idle consumer repeats its last commit every few seconds, which is as free as its heartbeats. */
+    private static boolean changesAnOffset(List<ReadOffsets.Position> positions, OffsetCommitRequestData request) {
         Map<TopicPartition, Long> stored = new HashMap<>();
-        for (ReadOffsets.Position position :
-                caller.session().read(new ReadOffsets(request.groupId(), Optional.of(wanted)))) {
+        for (ReadOffsets.Position position : positions) {
             position.committed()
                     .ifPresent(committed ->
                             stored.put(new TopicPartition(position.topic(), position.partition()), committed.offset()));
@@ -111,17 +138,30 @@ public final class GroupOffsets {
             throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
         }
         caller.requireNamedGroup(request.groupId());
+        if (request.transactionalId().isEmpty()) {
+            throw Errors.INVALID_REQUEST.exception("the transactional id is empty");
+        }
         requireFewPartitions(
                 caller,
                 request.topics().stream().mapToInt(topic -> topic.partitions().size()));
         TxnOffsetCommitRequestData allowed = request.duplicate();
         allowed.topics().removeIf(topic -> errorFor(caller, topic.name()) != Errors.NONE);
         TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
-        if (!allowed.topics().isEmpty()) {
+        List<ReadOffsets.Position> positions = positionsOf(
+                caller,
+                request.groupId(),
+                allowed.topics().stream()
+                        .map(topic -> new ReadOffsets.Wanted(
+                                topic.name(),
+                                topic.partitions().stream()
+                                        .map(TxnOffsetCommitRequestPartition::partitionIndex)
+                                        .toList()))
+                        .toList());
+        if (!positions.isEmpty()) {
             var _ = shard.call(caller, allowed, response);
         }
         for (TxnOffsetCommitRequestTopic topic : request.topics()) {
-            Errors error = errorFor(caller, topic.name());
+            Errors error = commitErrorFor(caller, topic.name(), positions);
             if (error != Errors.NONE) {
                 response.topics()
                         .add(new TxnOffsetCommitResponseTopic()
