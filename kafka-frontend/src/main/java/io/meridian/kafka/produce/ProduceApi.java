@@ -2,8 +2,10 @@
 package io.meridian.kafka.produce;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.model.Topic;
+import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.api.DatabasePermits;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaCall;
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProduceApi {
     private static final int VERSION_MAX = 11;
     private static final int VERSION_WITH_ZSTD = 7;
+    private static final int VERSION_WITH_ABORTABLE = 11;
 
     /** Per database. A virtual thread is not preempted, so one tenant could otherwise occupy every carrier thread. */
     private static final int DECOMPRESSIONS_MAX =
@@ -72,6 +75,9 @@ public final class ProduceApi {
         ProduceResponseData response = new ProduceResponseData();
         List<Accepted> accepted = check(call, request, response);
         return append(call.session(), request.transactionalId(), accepted).thenApply(_ -> {
+            if (call.version() >= VERSION_WITH_ABORTABLE) {
+                accepted.forEach(ProduceApi::reportAbortable);
+            }
             // Without a response, only a closed connection makes the producer refresh its metadata.
             if (request.acks() == 0 && hasError(response)) {
                 call.disconnect();
@@ -105,6 +111,10 @@ public final class ProduceApi {
                 try {
                     Supplier<Append.Batch> check = () -> checker.check(topic.name(), partition.index(), bytes);
                     Append.Batch batch = Batches.isCompressed(bytes) ? permits.run(database, check) : check.get();
+                    if (request.transactionalId() == null && isTransactional(batch)) {
+                        throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception(
+                                "a transactional batch needs a transactional id");
+                    }
                     order.admit(call.context().connectionId(), batch)
                             .ifPresentOrElse(
                                     ticket -> accepted.add(new Accepted(batch, ticket, outcome)),
@@ -159,7 +169,10 @@ public final class ProduceApi {
                     .setLogStartOffset(result.startOffset());
             result.refusal().ifPresent(refusal -> {
                 fail(each.response, KafkaErrors.of(refusal));
-                order.refused(each.ticket);
+                // A partition that reports a wrong sequence knows the producer, and keeps its order by itself.
+                if (refusal.error() != TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+                    order.refused(each.ticket);
+                }
             });
         }
     }
@@ -174,6 +187,17 @@ public final class ProduceApi {
                 order.refused(each.ticket);
             }
         }
+    }
+
+    /** Newer versions have a code of their own for a batch whose partition is not in the transaction. */
+    private static void reportAbortable(Accepted accepted) {
+        if (accepted.response.errorCode() == Errors.INVALID_TXN_STATE.code() && isTransactional(accepted.batch)) {
+            accepted.response.setErrorCode(Errors.TRANSACTION_ABORTABLE.code());
+        }
+    }
+
+    private static boolean isTransactional(Append.Batch batch) {
+        return BatchHeader.of(batch.bytes()).isTransactional();
     }
 
     private static void fail(PartitionProduceResponse response, ApiError error) {

@@ -79,6 +79,9 @@ public final class BatchChecker {
     }
 
     private static BatchHeader headerOf(Bytes batch) {
+        if (batch.length() > MAGIC_AT && (batch.at(MAGIC_AT) & 0xff) > RecordBatch.MAGIC_VALUE_V2) {
+            throw new CorruptRecordException("the batch has an unknown format");
+        }
         if (batch.length() <= MAGIC_AT || batch.at(MAGIC_AT) != RecordBatch.MAGIC_VALUE_V2) {
             throw new InvalidRecordException("a partition takes one record batch of format 2");
         }
