@@ -9,7 +9,7 @@ import io.meridian.kafka.fetch.FetchApi;
 import io.meridian.kafka.fetch.OffsetApis;
 import io.meridian.kafka.group.FindCoordinator;
 import io.meridian.kafka.group.GroupApis;
-import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.group.GroupRequests;
 import io.meridian.kafka.produce.ProduceApi;
 import io.meridian.kafka.transaction.TransactionApis;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.List;
 public final class KafkaApis {
     private KafkaApis() {}
 
-    public static List<KafkaApi> of(KafkaNode node, GroupCoordinator groups) {
+    public static List<KafkaApi> of(KafkaNode node, GroupRequests groups) {
         List<KafkaApi> apis = new ArrayList<>();
         // Producing and fetching.
         apis.add(ProduceApi.api());

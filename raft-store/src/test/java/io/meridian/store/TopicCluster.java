@@ -15,7 +15,7 @@ import io.meridian.engine.segment.SegmentReader.Range;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.admin.AdminOperations.CreateTopic;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.store.files.StoreException;
@@ -60,7 +60,7 @@ final class TopicCluster implements AutoCloseable {
                 base.segmentMillis(),
                 base.batchBytesMax(),
                 base.timestamps());
-        run(new CreateTopic(TOPIC, 1, config, TopicSettings.NONE, false));
+        run(new CreateTopic(TOPIC, 1, config, ConfigOverrides.NONE, false));
         awaitCaughtUp();
     }
 

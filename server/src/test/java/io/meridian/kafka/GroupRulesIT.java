@@ -11,7 +11,7 @@ import io.meridian.engine.topic.group.GroupRecord;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.group.GroupCaller;
-import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.group.GroupRequests;
 import io.meridian.server.testing.Await;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -180,7 +180,7 @@ class GroupRulesIT {
 
     @Test
     void rightsLimitGroupsTopicsAndRegularExpressions() {
-        GroupCoordinator coordinator =
+        GroupRequests coordinator =
                 kafka.cluster().node(KafkaFixture.NODE).kafka().groups();
         String secret = topic + "-secret";
         inSession(session -> {

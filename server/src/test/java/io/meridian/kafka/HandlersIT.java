@@ -68,7 +68,9 @@ class HandlersIT {
                             .toList();
                     assertThat(session.read(startOf(topic)).getFirst().endOffset())
                             .isEqualTo(200);
-                    assertThat(session.readLatest(startOf(topic)).getFirst().endOffset())
+                    assertThat(session.readLinearizable(startOf(topic))
+                                    .getFirst()
+                                    .endOffset())
                             .isEqualTo(200);
                     for (int i = 0; i < appends.size(); i++) {
                         assertThat(appends.get(i).join().getFirst().baseOffset())

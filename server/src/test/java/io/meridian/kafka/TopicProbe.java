@@ -33,7 +33,7 @@ record TopicProbe(LocalCluster cluster, String node) {
 
     Partition partition(String topic, int partition) {
         ReadOverviews query = new ReadOverviews(ReadTopics.named(List.of(topic)));
-        return HandlerPort.inSession(cluster, node, session -> session.readLatest(query))
+        return HandlerPort.inSession(cluster, node, session -> session.readLinearizable(query))
                 .join()
                 .getFirst()
                 .partitions()

@@ -91,7 +91,7 @@ class WireClusterIT {
             produce(cluster, "ap-1");
 
             assertThat(consumed).succeedsWithin(PATIENCE).isEqualTo(true);
-            assertThat(HandlerPort.inSession(cluster, "ap-1", TopicSession::group)
+            assertThat(HandlerPort.inSession(cluster, "ap-1", TopicSession::raftGroup)
                             .join())
                     .isEqualTo("eu/0");
         }

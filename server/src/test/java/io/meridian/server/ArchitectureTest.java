@@ -43,7 +43,7 @@ final class ArchitectureTest {
             engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
             engine.topic.model engine.topic.capture engine.database engine.placement engine.queue.model engine.usage
             engine.script engine.keyspace engine.option engine.command
-            engine.topic engine.topic.bridge
+            engine.topic engine.topic.redis
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
             engine.family.hash engine.family.stream engine.family.json.document engine.family.json.path
@@ -54,7 +54,7 @@ final class ArchitectureTest {
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.operation engine.family.queue
-            engine.topic.admin engine.topic.compaction engine.topic.group engine.topic.transaction engine.topic.rest
+            engine.topic.admin engine.topic.compaction engine.topic.group engine.topic.transaction engine.topic.instance
             engine.family.topic engine.family
 
             metadata.scram metadata

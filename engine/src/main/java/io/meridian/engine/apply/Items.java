@@ -28,7 +28,7 @@ import io.meridian.engine.keyspace.KeyPrefetcher;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.report.ScriptReport;
 import io.meridian.engine.script.ScriptBudget;
-import io.meridian.engine.topic.bridge.FeedWriter;
+import io.meridian.engine.topic.redis.FeedWriter;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

@@ -89,7 +89,7 @@ public final class PartitionLog {
         Partition longer = partition.with(header, epoch, state.nowMillis());
         tables.put(TopicTables.PARTITIONS, key, longer);
         if (exceedsRetention(longer)) {
-            reviewBy(state.nowMillis());
+            checkBy(state.nowMillis());
         }
         if (!header.isControl()) {
             state.meterProduced(header);
@@ -114,7 +114,7 @@ public final class PartitionLog {
             return reusable.get();
         }
         seal();
-        reviewBy(state.nowMillis());
+        checkBy(state.nowMillis());
         return Segment.empty(state.nonceOf(state.nextNumber()), batch.baseOffset(), state.nowMillis());
     }
 
@@ -134,8 +134,8 @@ public final class PartitionLog {
     }
 
     /** Schedules a check of this partition for no later than a second after this time. */
-    public void reviewBy(long millis) {
-        state.reviews().add(key, millis);
+    public void checkBy(long millis) {
+        state.maintenanceSchedule().add(key, millis);
     }
 
     /** Makes the next batch start a new segment. */
@@ -160,7 +160,7 @@ public final class PartitionLog {
                 .toList();
         obsolete.forEach(this::remove);
         if (obsolete.size() == DELETIONS_MAX) {
-            state.reviews().resume(key);
+            state.maintenanceSchedule().resume(key);
         }
     }
 

@@ -19,10 +19,10 @@ public interface TopicExtension {
     default void onTrimmed(TopicState state, PartitionLog log) {}
 
     /**
-     * Examines a partition after its retention has been applied; see {@link Reviews}. A review cancels all earlier
-     * calls of {@link PartitionLog#reviewBy}, so repeat those that are still needed.
+     * Examines a partition after its retention has been applied; see {@link MaintenanceSchedule}. A check cancels
+     * all earlier calls of {@link PartitionLog#checkBy}, so repeat those that are still needed.
      */
-    default void onReviewed(TopicState state, PartitionLog log) {}
+    default void onChecked(TopicState state, PartitionLog log) {}
 
     /** Does a bounded amount of the work that is due, and calls {@link TopicState#maintainBy} for the rest. */
     default void maintain(TopicState state) {}

@@ -120,8 +120,8 @@ public final class TopicState {
         return new Producers(this);
     }
 
-    public Reviews reviews() {
-        return new Reviews(this);
+    public MaintenanceSchedule maintenanceSchedule() {
+        return new MaintenanceSchedule(this);
     }
 
     public List<TopicExtension> extensions() {

@@ -27,14 +27,14 @@ public final class TopicTables {
     /** An index of the producers: their period, and then their key. */
     static final Table<Boolean> PRODUCERS_BY_AGE = Table.of(134, Boolean.class);
 
-    /** When each partition is reviewed next, by topic number and partition. */
-    static final Table<Long> REVIEWS = Table.of(140, Long.class);
+    /** When each partition is checked next, by topic number and partition. */
+    static final Table<Long> CHECKS = Table.of(140, Long.class);
 
-    /** An index of the reviews: their time, and then their key. */
-    static final Table<Boolean> REVIEWS_BY_TIME = Table.of(141, Boolean.class);
+    /** An index of the checks: their time, and then their key. */
+    static final Table<Boolean> CHECKS_BY_TIME = Table.of(141, Boolean.class);
 
-    /** By a prefix of the keys of partitions that must all be reviewed: the key at which to continue. */
-    static final Table<Bytes> SWEEPS = Table.of(142, Bytes.class);
+    /** By a prefix of the keys of partitions that must all be checked: the key at which to continue. */
+    static final Table<Bytes> PENDING_SCANS = Table.of(142, Bytes.class);
 
     /** By producer id, topic number and partition: the first offset of an open transaction there, or -1. */
     static final Table<Long> TRANSACTION_PARTITIONS = Table.of(151, Long.class);

@@ -81,7 +81,7 @@ public final class Topics {
     }
 
     public Topic configure(Topic topic, TopicConfig config) {
-        state.reviews().addAll(Key.of(topic.number()));
+        state.maintenanceSchedule().addAll(Key.of(topic.number()));
         return save(topic.withConfig(config));
     }
 
@@ -94,7 +94,7 @@ public final class Topics {
         tables.remove(TopicTables.TOPICS, Key.of(topic.name()));
         tables.remove(TopicTables.NAMES, Key.of(topic.number()));
         state.changeTotals(totals -> totals.plusTopics(-1, -topic.partitions()));
-        state.reviews().addAll(Key.of(topic.number()));
+        state.maintenanceSchedule().addAll(Key.of(topic.number()));
         state.notifyChange(topic);
     }
 
@@ -105,7 +105,7 @@ public final class Topics {
                 .limit(PartitionLog.DELETIONS_MAX)
                 .forEach(row -> state.delete(row.key(), row.value()));
         if (tables.first(Segment.TABLE, partition).isPresent()) {
-            state.reviews().resume(partition);
+            state.maintenanceSchedule().resume(partition);
         } else {
             tables.remove(TopicTables.PARTITIONS, partition);
         }

@@ -8,7 +8,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.topic.Append;
-import io.meridian.engine.topic.rest.AppendAll;
+import io.meridian.engine.topic.instance.AppendAll;
 import io.meridian.engine.usage.TopicUsage;
 import java.io.IOException;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.admin;
 
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.kafka.api.TopicPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,17 +23,17 @@ final class ConfigEntries {
     private ConfigEntries() {}
 
     private static List<DescribeConfigsResourceResult> defaults(boolean hasSynonyms) {
-        return TopicConfigs.ALL.stream()
+        return TopicConfigDefinitions.ALL.stream()
                 .map(config -> entryOf(config.name(), config.type(), config.defaultValue(), ConfigSource.DEFAULT_CONFIG)
                         .setSynonyms(hasSynonyms ? brokerSynonymOf(config).toList() : List.of()))
                 .toList();
     }
 
-    static List<DescribeConfigsResourceResult> ofTopic(TopicSettings settings, boolean hasSynonyms) {
-        Map<String, String> values = TopicConfigs.valuesOf(settings);
+    static List<DescribeConfigsResourceResult> ofTopic(ConfigOverrides settings, boolean hasSynonyms) {
+        Map<String, String> values = TopicConfigDefinitions.valuesOf(settings);
         List<DescribeConfigsResourceResult> entries = new ArrayList<>(hasSynonyms ? DEFAULTS_WITH_SYNONYMS : DEFAULTS);
         for (int i = 0; i < entries.size(); i++) {
-            TopicConfigs.Definition config = TopicConfigs.ALL.get(i);
+            TopicConfigDefinitions.Definition config = TopicConfigDefinitions.ALL.get(i);
             String value = values.get(config.name());
             if (value != null) {
                 DescribeConfigsResourceResult own =
@@ -63,7 +63,7 @@ final class ConfigEntries {
                         ConfigSource.STATIC_BROKER_CONFIG),
                 entryOf("default.replication.factor", ConfigDef.Type.INT, "1", ConfigSource.DEFAULT_CONFIG),
                 entryOf("delete.topic.enable", ConfigDef.Type.BOOLEAN, "true", ConfigSource.DEFAULT_CONFIG)));
-        for (TopicConfigs.Definition config : TopicConfigs.ALL) {
+        for (TopicConfigDefinitions.Definition config : TopicConfigDefinitions.ALL) {
             if (config.brokerName() != null) {
                 entries.add(entryOf(
                         config.brokerName(), config.type(), config.defaultValue(), ConfigSource.DEFAULT_CONFIG));
@@ -92,7 +92,7 @@ final class ConfigEntries {
                 .setSource(entry.configSource());
     }
 
-    private static Stream<DescribeConfigsSynonym> brokerSynonymOf(TopicConfigs.Definition config) {
+    private static Stream<DescribeConfigsSynonym> brokerSynonymOf(TopicConfigDefinitions.Definition config) {
         return Stream.ofNullable(config.brokerName())
                 .map(name -> new DescribeConfigsSynonym()
                         .setName(name)

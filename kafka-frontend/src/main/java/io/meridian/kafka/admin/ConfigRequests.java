@@ -2,7 +2,7 @@
 package io.meridian.kafka.admin;
 
 import io.meridian.engine.topic.ReadTopics;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaNode;
@@ -32,19 +32,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the requests that describe and change the configs of topics and brokers. */
 record ConfigRequests(KafkaNode node) {
-    private record Alteration(byte type, String name, Supplier<List<TopicConfigs.Change>> changes) {}
+    private record Alteration(byte type, String name, Supplier<List<TopicConfigDefinitions.Change>> changes) {}
 
     DescribeConfigsResponseData describe(KafkaCall call, DescribeConfigsRequestData request) {
         List<DescribeConfigsResource> resources =
                 request.resources().stream().distinct().toList();
-        Items.requireFew(resources.size());
+        PerItemResults.requireFew(resources.size());
         List<String> names = resources.stream()
                 .filter(resource -> resource.resourceType() == ConfigResource.Type.TOPIC.id())
                 .map(DescribeConfigsResource::resourceName)
                 .filter(Topic::isValidName)
                 .distinct()
                 .toList();
-        Map<String, TopicSettings> topics = new HashMap<>();
+        Map<String, ConfigOverrides> topics = new HashMap<>();
         if (!names.isEmpty()) {
             TopicAdmin.of(node, call)
                     .settings(ReadTopics.named(names))
@@ -53,7 +53,7 @@ record ConfigRequests(KafkaNode node) {
         boolean hasSynonyms = request.includeSynonyms();
         List<DescribeConfigsResourceResult> broker =
                 ConfigEntries.ofBroker(call.session().policy(), hasSynonyms);
-        var outcomes = Items.run(call, resources, resource -> resource, resource -> {
+        var outcomes = PerItemResults.run(call, resources, resource -> resource, resource -> {
             String name = resource.resourceName();
             return CompletableFuture.completedFuture(
                     switch (ConfigResource.Type.forId(resource.resourceType())) {
@@ -75,7 +75,7 @@ record ConfigRequests(KafkaNode node) {
                         .toList());
     }
 
-    private static TopicSettings settingsOf(TopicSession session, String name, Map<String, TopicSettings> found) {
+    private static ConfigOverrides settingsOf(TopicSession session, String name, Map<String, ConfigOverrides> found) {
         if (!Topic.isValidName(name)) {
             throw Topic.invalidName();
         }
@@ -138,7 +138,7 @@ record ConfigRequests(KafkaNode node) {
                         .toList());
     }
 
-    private static TopicConfigs.Change changeOf(IncrementalAlterConfigsRequestData.AlterableConfig config) {
+    private static TopicConfigDefinitions.Change changeOf(IncrementalAlterConfigsRequestData.AlterableConfig config) {
         OpType operation = OpType.forId(config.configOperation());
         if (operation == null) {
             throw new InvalidRequestException("unknown operation " + config.configOperation());
@@ -146,17 +146,17 @@ record ConfigRequests(KafkaNode node) {
         return changeOf(config.name(), operation, config.value());
     }
 
-    private static TopicConfigs.Change changeOf(String name, OpType operation, @Nullable String value) {
+    private static TopicConfigDefinitions.Change changeOf(String name, OpType operation, @Nullable String value) {
         if (value == null && operation != OpType.DELETE) {
             throw new InvalidRequestException("only a deletion may lack a value");
         }
-        return new TopicConfigs.Change(name, operation, value);
+        return new TopicConfigDefinitions.Change(name, operation, value);
     }
 
-    private Stream<Items.Outcome<Alteration, Boolean>> alter(
+    private Stream<PerItemResults.Outcome<Alteration, Boolean>> alter(
             KafkaCall call, Stream<Alteration> wanted, boolean isIncremental, boolean isDryRun) {
         TopicAdmin admin = TopicAdmin.of(node, call);
-        return Items.run(call, wanted.toList(), each -> List.of(each.type, each.name), each -> {
+        return PerItemResults.run(call, wanted.toList(), each -> List.of(each.type, each.name), each -> {
                     switch (ConfigResource.Type.forId(each.type)) {
                         case TOPIC -> admin.configure(each.name, each.changes.get(), isIncremental, isDryRun);
                         case BROKER ->

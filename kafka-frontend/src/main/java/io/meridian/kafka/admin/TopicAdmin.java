@@ -13,7 +13,7 @@ import io.meridian.engine.topic.admin.AdminOperations.GrowTopic;
 import io.meridian.engine.topic.admin.AdminOperations.Overview;
 import io.meridian.engine.topic.admin.AdminOperations.ReadOverviews;
 import io.meridian.engine.topic.admin.AdminOperations.ReadSettings;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaErrors;
@@ -43,7 +43,7 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
     private static final int CONFIGURE_ATTEMPTS_MAX = 100;
 
     /** A new topic's settings, and the topic itself unless this was a dry run. */
-    public record Created(Optional<Topic> topic, TopicSettings settings) {}
+    public record Created(Optional<Topic> topic, ConfigOverrides settings) {}
 
     public static TopicAdmin of(KafkaNode node, KafkaCall call) {
         HostPort client = new HostPort(
@@ -53,10 +53,11 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
     }
 
     public CompletableFuture<Created> create(
-            String name, int partitions, List<TopicConfigs.Change> configs, boolean isDryRun) {
+            String name, int partitions, List<TopicConfigDefinitions.Change> configs, boolean isDryRun) {
         requireRight("CreateTopics", name);
-        TopicSettings settings = TopicConfigs.apply(TopicSettings.NONE, configs);
-        CreateTopic create = new CreateTopic(name, partitions, TopicConfigs.configOf(settings), settings, isDryRun);
+        ConfigOverrides settings = TopicConfigDefinitions.apply(ConfigOverrides.NONE, configs);
+        CreateTopic create =
+                new CreateTopic(name, partitions, TopicConfigDefinitions.configOf(settings), settings, isDryRun);
         String what = "CreateTopics " + name + " partitions=" + partitions + describe(settings);
         return (isDryRun ? session.submit(create) : submitAudited(create, what))
                 .thenApply(topic -> new Created(topic, settings));
@@ -103,19 +104,21 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
      *
      * @param isIncremental whether the settings that are not named stay, or else return to their defaults
      */
-    public void configure(String name, List<TopicConfigs.Change> changes, boolean isIncremental, boolean isDryRun) {
+    public void configure(
+            String name, List<TopicConfigDefinitions.Change> changes, boolean isIncremental, boolean isDryRun) {
         requireRight("AlterConfigs", name);
-        TopicSettings current = session.readLatest(new ReadSettings(ReadTopics.named(List.of(name)))).stream()
+        ConfigOverrides current = session.readLinearizable(new ReadSettings(ReadTopics.named(List.of(name)))).stream()
                 .findFirst()
                 .orElseThrow(() -> Topic.Ref.of(name).unknown())
                 .settings();
         for (int attempt = 0; attempt < CONFIGURE_ATTEMPTS_MAX; attempt++) {
-            TopicSettings next = TopicConfigs.apply(isIncremental ? current : TopicSettings.NONE, changes);
-            ConfigureTopic replace = new ConfigureTopic(name, current, next, TopicConfigs.configOf(next));
+            ConfigOverrides next =
+                    TopicConfigDefinitions.apply(isIncremental ? current : ConfigOverrides.NONE, changes);
+            ConfigureTopic replace = new ConfigureTopic(name, current, next, TopicConfigDefinitions.configOf(next));
             if (isDryRun) {
                 return;
             }
-            Optional<TopicSettings> conflict = submitAudited(
+            Optional<ConfigOverrides> conflict = submitAudited(
                             replace, "AlterConfigs " + name + describe(next), Optional::isEmpty)
                     .join();
             if (conflict.isEmpty()) {
@@ -128,14 +131,14 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
 
     /** The latest settings of those of the topics that exist and that the user may describe. */
     public List<Configured> settings(ReadTopics topics) {
-        return session.readLatest(new ReadSettings(topics)).stream()
+        return session.readLinearizable(new ReadSettings(topics)).stream()
                 .filter(each -> session.rights().mayDescribe(each.topic().name()))
                 .toList();
     }
 
     /** The same for the offsets and sizes of their partitions. */
     public List<Overview> overviews(ReadTopics topics) {
-        return session.readLatest(new ReadOverviews(topics)).stream()
+        return session.readLinearizable(new ReadOverviews(topics)).stream()
                 .filter(each -> session.rights().mayDescribe(each.topic().name()))
                 .toList();
     }
@@ -180,7 +183,7 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
                 "");
     }
 
-    private static String describe(TopicSettings settings) {
+    private static String describe(ConfigOverrides settings) {
         return settings.entries().stream()
                 .map(entry -> " " + entry.name() + "=" + entry.value())
                 .collect(Collectors.joining());

@@ -3,7 +3,7 @@ package io.meridian.kafka.admin;
 
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.admin.AdminOperations.Overview;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.api.KafkaCall;
@@ -60,7 +60,7 @@ record TopicRequests(KafkaNode node) {
     CreateTopicsResponseData createTopics(KafkaCall call, CreateTopicsRequestData request) {
         TopicAdmin admin = TopicAdmin.of(node, call);
         CreateTopicsResponseData response = new CreateTopicsResponseData();
-        var outcomes = Items.run(
+        var outcomes = PerItemResults.run(
                 call,
                 request.topics(),
                 CreatableTopic::name,
@@ -68,7 +68,8 @@ record TopicRequests(KafkaNode node) {
                         wanted.name(),
                         partitionsOf(call, wanted),
                         wanted.configs().stream()
-                                .map(config -> new TopicConfigs.Change(config.name(), OpType.SET, config.value()))
+                                .map(config ->
+                                        new TopicConfigDefinitions.Change(config.name(), OpType.SET, config.value()))
                                 .toList(),
                         request.validateOnly()));
         for (var outcome : outcomes) {
@@ -111,7 +112,7 @@ record TopicRequests(KafkaNode node) {
         return assigned;
     }
 
-    private static List<CreatableTopicConfigs> configsOf(TopicSettings settings) {
+    private static List<CreatableTopicConfigs> configsOf(ConfigOverrides settings) {
         // A view, because a request may create thousands of topics, each with dozens of configs.
         List<DescribeConfigsResourceResult> entries = ConfigEntries.ofTopic(settings, false);
         return new AbstractList<>() {
@@ -133,7 +134,7 @@ record TopicRequests(KafkaNode node) {
 
     CreatePartitionsResponseData createPartitions(KafkaCall call, CreatePartitionsRequestData request) {
         TopicAdmin admin = TopicAdmin.of(node, call);
-        var outcomes = Items.run(
+        var outcomes = PerItemResults.run(
                 call,
                 request.topics(),
                 CreatePartitionsTopic::name,
@@ -155,7 +156,7 @@ record TopicRequests(KafkaNode node) {
                 .toList();
         Map<Topic.Id, String> names = namesOf(call.session(), wanted);
         DeleteTopicsResponseData response = new DeleteTopicsResponseData();
-        for (var outcome : Items.run(call, wanted, each -> each, each -> delete(admin, each, names))) {
+        for (var outcome : PerItemResults.run(call, wanted, each -> each, each -> delete(admin, each, names))) {
             DeletableTopicResult result = new DeletableTopicResult()
                     .setName(outcome.item().name())
                     .setTopicId(outcome.item().topicId())
@@ -169,7 +170,7 @@ record TopicRequests(KafkaNode node) {
 
     /** Rights go by name, so the topics that are given by id are looked up first. */
     private static Map<Topic.Id, String> namesOf(TopicSession session, List<DeleteTopicState> wanted) {
-        Items.requireFew(wanted.size());
+        PerItemResults.requireFew(wanted.size());
         List<Topic.Ref> refs = wanted.stream()
                 .filter(each -> each.name() == null)
                 .map(each -> Topic.Ref.of(TopicIds.idOf(each.topicId())))
@@ -177,7 +178,7 @@ record TopicRequests(KafkaNode node) {
                 .toList();
         return refs.isEmpty()
                 ? Map.of()
-                : session.readLatest(new ReadTopics(Optional.of(refs))).topics().stream()
+                : session.readLinearizable(new ReadTopics(Optional.of(refs))).topics().stream()
                         .collect(Collectors.toMap(Topic::id, Topic::name));
     }
 
@@ -210,7 +211,7 @@ record TopicRequests(KafkaNode node) {
                 .flatMap(topic -> topic.partitions().stream()
                         .map(each -> new Truncation(topic.name(), each.partitionIndex(), each.offset())))
                 .toList();
-        var outcomes = Items.run(
+        var outcomes = PerItemResults.run(
                 call,
                 wanted,
                 each -> List.of(each.topic, each.partition),

@@ -30,7 +30,7 @@ public interface TopicSession {
     TopicPolicy policy();
 
     /** The group that has the database's topics, as far as this node knows. */
-    String group();
+    String raftGroup();
 
     /** Starts a write. A session's writes are applied in order. The future may complete on an event loop. */
     <R> CompletableFuture<R> submit(TopicOperation<R> write);
@@ -45,7 +45,7 @@ public interface TopicSession {
     <R> R read(TopicOperation.Read<R> query);
 
     /** Reads linearizably. Later reads of the session see at least this state. */
-    <R> R readLatest(TopicOperation.Read<R> query);
+    <R> R readLinearizable(TopicOperation.Read<R> query);
 
     /**
      * Reads from the nearest replica, and again linearizably if a lagging replica could have given that result wrongly.
@@ -76,7 +76,7 @@ public interface TopicSession {
     SegmentReader segments();
 
     default SegmentReader.Location locate(Segment segment) {
-        return new SegmentReader.Location(group(), access().databaseId(), segment);
+        return new SegmentReader.Location(raftGroup(), access().databaseId(), segment);
     }
 
     /** Starts to watch topics, by number. Query again afterwards, or a change in between would be missed. */

@@ -54,7 +54,7 @@ public record Brokers(List<Broker> all, List<Broker> leaders, List<Broker> repli
     public static Brokers of(KafkaNode node, KafkaCall call) {
         Topology topology = node.topology().get();
         NodeId self = new NodeId(node.router().self());
-        String groupName = call.session().group();
+        String groupName = call.session().raftGroup();
         Optional<Group> group = topology.findGroup(GroupId.parse(groupName));
         String leader = node.router().leaderOf(groupName).orElse("");
         Map<NodeId, HostPort> addresses = new HashMap<>();

@@ -3,8 +3,8 @@ package io.meridian.kafka.compaction;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
-import io.meridian.engine.topic.compaction.Job;
-import io.meridian.engine.topic.compaction.Pass;
+import io.meridian.engine.topic.compaction.CompactionJob;
+import io.meridian.engine.topic.compaction.CompactionPass;
 import io.meridian.kafka.record.RecordCursor;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -13,14 +13,14 @@ import java.util.Set;
 
 /** Decides which records survive a pass. It must see the batches in order. Not thread-safe. */
 final class BatchFilter {
-    private final Job job;
+    private final CompactionJob job;
     private final KeyMap keys;
     private final long untilOffset;
     private final Set<Long> openProducers;
     private boolean hasTombstones;
 
     /** @param keys of the committed records from the job's clean offset up to the end of the pass */
-    BatchFilter(Job job, KeyMap keys, Pass pass) {
+    BatchFilter(CompactionJob job, KeyMap keys, CompactionPass pass) {
         this.job = job;
         this.keys = keys;
         this.untilOffset = pass.untilOffset();
@@ -29,8 +29,8 @@ final class BatchFilter {
     }
 
     /** The state from which another filter continues, if this one has seen the batches before an offset. */
-    Pass passAt(long nextOffset) {
-        return new Pass(untilOffset, nextOffset, hasTombstones, List.copyOf(openProducers));
+    CompactionPass passAt(long nextOffset) {
+        return new CompactionPass(untilOffset, nextOffset, hasTombstones, List.copyOf(openProducers));
     }
 
     Survivors survivorsOf(PartitionScanner.Batch batch) {

@@ -4,11 +4,11 @@ package io.meridian.kafka.compaction;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.compaction.CompactionJob;
 import io.meridian.engine.topic.compaction.CompactionOperations.EndCompaction;
 import io.meridian.engine.topic.compaction.CompactionOperations.StageBatches;
 import io.meridian.engine.topic.compaction.CompactionOperations.SwapSegments;
-import io.meridian.engine.topic.compaction.Job;
-import io.meridian.engine.topic.compaction.Pass;
+import io.meridian.engine.topic.compaction.CompactionPass;
 import io.meridian.kafka.record.RecordCursor;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Cleaner {
     private static final int WRITE_COST = 4;
 
     private final RunContext context;
-    private final Job job;
+    private final CompactionJob job;
     private final KeyMap keys;
     private final PartitionScanner scanner;
     private final List<Bytes> unstaged = new ArrayList<>();
@@ -42,7 +42,7 @@ final class Cleaner {
     private long untilOffset;
     private long freedBytes;
 
-    Cleaner(RunContext context, Job job, int keysMax) {
+    Cleaner(RunContext context, CompactionJob job, int keysMax) {
         this.context = context;
         this.job = job;
         this.keys = new KeyMap(keysMax);
@@ -53,9 +53,9 @@ final class Cleaner {
     /** Does the job, or a part of it if others are waiting. Returns whether the database has more to do. */
     boolean run() throws IOException {
         mapKeys();
-        Pass begun = job.pass();
-        Pass reached =
-                cleanSegments(new Pass(untilOffset, begun.nextOffset(), begun.hasTombstones(), begun.openProducers()));
+        CompactionPass begun = job.pass();
+        CompactionPass reached = cleanSegments(
+                new CompactionPass(untilOffset, begun.nextOffset(), begun.hasTombstones(), begun.openProducers()));
         return context.run(new EndCompaction(job.token(), reached));
     }
 
@@ -98,11 +98,11 @@ final class Cleaner {
     }
 
     /** Returns how far the pass has got. */
-    private Pass cleanSegments(Pass from) throws IOException {
+    private CompactionPass cleanSegments(CompactionPass from) throws IOException {
         long mappingBytes = scanner.workBytes();
         BatchFilter filter = new BatchFilter(job, keys, from);
         SegmentGroup group = new SegmentGroup(job.topic().config(), from);
-        Pass reached = from;
+        CompactionPass reached = from;
         while (true) {
             Segment segment =
                     scanner.firstSegment(reached.nextOffset(), untilOffset).orElse(null);
@@ -141,7 +141,7 @@ final class Cleaner {
     }
 
     /** @param end the state of the pass after the group */
-    private void rewrite(SegmentGroup group, Pass end) throws IOException {
+    private void rewrite(SegmentGroup group, CompactionPass end) throws IOException {
         if (!group.needsRewrite()) {
             return;
         }

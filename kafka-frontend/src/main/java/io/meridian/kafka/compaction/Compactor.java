@@ -10,10 +10,10 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.segment.SegmentReader.Range;
 import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.compaction.CompactionJob;
 import io.meridian.engine.topic.compaction.CompactionOperations.AbandonCompaction;
 import io.meridian.engine.topic.compaction.CompactionOperations.BeginCompaction;
 import io.meridian.engine.topic.compaction.CompactionOperations.IsCompactionDue;
-import io.meridian.engine.topic.compaction.Job;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.leader.Leadership;
@@ -120,7 +120,7 @@ public final class Compactor implements AutoCloseable {
 
     /** Returns whether the database has more to do. */
     private boolean runOnce(Leadership leadership) {
-        Job job = leadership.run(new BeginCompaction()).orElse(null);
+        CompactionJob job = leadership.run(new BeginCompaction()).orElse(null);
         if (job == null) {
             return false;
         }
@@ -180,7 +180,8 @@ public final class Compactor implements AutoCloseable {
             if (!leadership.isCurrent()) {
                 throw new IOException("this node no longer leads the database");
             }
-            return segments.read(new SegmentReader.Location(leadership.group(), leadership.database(), segment), range);
+            return segments.read(
+                    new SegmentReader.Location(leadership.raftGroup(), leadership.database(), segment), range);
         }
 
         @Override

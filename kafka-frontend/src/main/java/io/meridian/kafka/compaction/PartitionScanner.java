@@ -6,7 +6,7 @@ import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentReader.Range;
 import io.meridian.engine.topic.ReadPartitions;
-import io.meridian.engine.topic.compaction.Job;
+import io.meridian.engine.topic.compaction.CompactionJob;
 import io.meridian.engine.topic.model.AbortedRange;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
@@ -22,7 +22,7 @@ final class PartitionScanner {
     private static final int CHUNK_BYTES = 1 << 20;
 
     private final RunContext context;
-    private final Job job;
+    private final CompactionJob job;
     private long workBytes;
 
     /** A stored batch, and whether it belongs to an aborted transaction. */
@@ -36,7 +36,7 @@ final class PartitionScanner {
     /** The partition's state at an offset, which is not before its start. */
     private record View(long offset, ReadPartitions.Result state) {}
 
-    PartitionScanner(RunContext context, Job job) {
+    PartitionScanner(RunContext context, CompactionJob job) {
         this.context = context;
         this.job = job;
     }

@@ -3,7 +3,7 @@ package io.meridian.kafka.compaction;
 
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.compaction.CompactionOperations;
-import io.meridian.engine.topic.compaction.Pass;
+import io.meridian.engine.topic.compaction.CompactionPass;
 import io.meridian.engine.topic.model.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,19 +14,19 @@ final class SegmentGroup {
     private static final int SMALL_DIVISOR = 4;
 
     private final TopicConfig config;
-    private final Pass start;
+    private final CompactionPass start;
     private final List<Source> sources = new ArrayList<>();
 
     /** A segment, whether compaction changes it, and about how long it is afterwards. */
     record Source(Segment segment, boolean isChanged, long bytes) {}
 
     /** @param start the state of the pass before the first segment */
-    SegmentGroup(TopicConfig config, Pass start) {
+    SegmentGroup(TopicConfig config, CompactionPass start) {
         this.config = config;
         this.start = start;
     }
 
-    Pass start() {
+    CompactionPass start() {
         return start;
     }
 

@@ -111,7 +111,7 @@ final class BatchLoader {
     private boolean isCurrent(FetchPosition position, Segment segment) {
         ReadPartitions.Position at =
                 new ReadPartitions.Position(position.topic(), position.partition(), position.offset());
-        return session.readLatest(new ReadPartitions(List.of(at))).getFirst().segments().stream()
+        return session.readLinearizable(new ReadPartitions(List.of(at))).getFirst().segments().stream()
                 .anyMatch(latest -> latest.id() == segment.id());
     }
 

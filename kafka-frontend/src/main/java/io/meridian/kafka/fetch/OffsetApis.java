@@ -96,7 +96,7 @@ public final class OffsetApis {
         session.policy().checkRequestSize(wanted.size());
         // The end on a lagging replica would look like a truncation.
         Iterator<ReadBounds.Result> bounds =
-                session.readLatest(new ReadBounds(wanted)).iterator();
+                session.readLinearizable(new ReadBounds(wanted)).iterator();
         OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
         for (OffsetForLeaderTopic topic : request.topics()) {
             boolean isAllowed = session.rights().mayDescribe(topic.topic());

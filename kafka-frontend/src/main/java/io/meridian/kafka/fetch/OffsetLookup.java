@@ -77,7 +77,7 @@ public record OffsetLookup(TopicSession session) {
                             .anyMatch(i -> errorOf(queries.get(i).leaderEpoch, nearest.get(i)) != Errors.NONE),
                     ApiKeys.LIST_OFFSETS);
         }
-        return new Confirmed<>(session.readLatest(read), Optional.empty());
+        return new Confirmed<>(session.readLinearizable(read), Optional.empty());
     }
 
     static Errors errorOf(int leaderEpoch, ReadBounds.Result bounds) {

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lists, describes and deletes groups; see {@link GroupCoordinator}. */
+/** Lists, describes and deletes groups; see {@link GroupRequests}. */
 public final class GroupAdministration {
     /** A request may name as many groups as a database may have. */
     private static final int GROUPS_MAX = 10_000;

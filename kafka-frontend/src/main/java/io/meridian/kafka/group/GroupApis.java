@@ -50,13 +50,13 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 
-/** Adapts the {@link GroupCoordinator} to the versions of Kafka's requests. */
+/** Adapts the {@link GroupRequests} to the versions of Kafka's requests. */
 public final class GroupApis {
     private final GroupMembership membership;
     private final GroupOffsets offsets;
     private final GroupAdministration administration;
 
-    public GroupApis(GroupCoordinator coordinator) {
+    public GroupApis(GroupRequests coordinator) {
         this.membership = coordinator.membership();
         this.offsets = coordinator.offsets();
         this.administration = coordinator.administration();

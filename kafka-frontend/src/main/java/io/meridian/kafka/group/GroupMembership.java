@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The requests by which members join a group, stay in it and leave it; see {@link GroupCoordinator}. */
+/** The requests by which members join a group, stay in it and leave it; see {@link GroupRequests}. */
 public final class GroupMembership {
     private final ShardClient shard;
 

@@ -41,7 +41,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
-/** Commits, reads and deletes the offsets of groups; see {@link GroupCoordinator}. */
+/** Commits, reads and deletes the offsets of groups; see {@link GroupRequests}. */
 public final class GroupOffsets {
     /** A request may name this many partitions, or as many as the database may have. */
     private static final int PARTITIONS_MAX = 10_000;
@@ -108,7 +108,7 @@ public final class GroupOffsets {
             return positions;
         }
         caller.session().countRequest();
-        return caller.session().readLatest(read);
+        return caller.session().readLinearizable(read);
     }
 
     /** Why a topic of a commit has not reached the shard; NONE if it has. */
@@ -184,7 +184,7 @@ public final class GroupOffsets {
         requireFewPartitions(
                 caller,
                 request.topics().stream().mapToInt(topic -> topic.partitions().size()));
-        Map<String, Integer> partitionCounts = caller.session().readLatest(ReadTopics.ALL).topics().stream()
+        Map<String, Integer> partitionCounts = caller.session().readLinearizable(ReadTopics.ALL).topics().stream()
                 .collect(Collectors.toMap(Topic::name, Topic::partitions));
         OffsetDeleteRequestData allowed = new OffsetDeleteRequestData().setGroupId(request.groupId());
         request.topics().stream()
@@ -246,7 +246,8 @@ public final class GroupOffsets {
                             topic.getKey(), List.copyOf(topic.getValue().keySet())))
                     .toList());
         }
-        for (ReadOffsets.Position position : caller.session().readLatest(new ReadOffsets(request.groupId(), wanted))) {
+        for (ReadOffsets.Position position :
+                caller.session().readLinearizable(new ReadOffsets(request.groupId(), wanted))) {
             if (rights.mayDescribe(position.topic())) {
                 topics.computeIfAbsent(position.topic(), _ -> new LinkedHashMap<>())
                         .put(position.partition(), responseOf(position, requiresStable));

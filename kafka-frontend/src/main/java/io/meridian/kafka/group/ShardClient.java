@@ -75,7 +75,7 @@ final class ShardClient {
     private void sendTopicAccess(GroupCaller caller, String group) {
         try {
             caller.session().exemptReads();
-            Map<Boolean, List<String>> topics = caller.session().readLatest(ReadTopics.ALL).topics().stream()
+            Map<Boolean, List<String>> topics = caller.session().readLinearizable(ReadTopics.ALL).topics().stream()
                     .map(Topic::name)
                     .collect(Collectors.partitioningBy(caller.rights()::mayDescribe));
             var _ = send(

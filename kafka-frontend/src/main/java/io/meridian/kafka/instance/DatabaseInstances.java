@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.instance;
 
-import io.meridian.engine.topic.rest.ConsumerInstance;
-import io.meridian.engine.topic.rest.ConsumerInstance.Name;
-import io.meridian.engine.topic.rest.InstanceOperations.ReadInstance;
-import io.meridian.engine.topic.rest.InstanceOperations.ReadInstances;
+import io.meridian.engine.topic.instance.ConsumerInstance;
+import io.meridian.engine.topic.instance.ConsumerInstance.Name;
+import io.meridian.engine.topic.instance.InstanceOperations.ReadInstance;
+import io.meridian.engine.topic.instance.InstanceOperations.ReadInstances;
 import io.meridian.kafka.group.InternalGroupClient;
 import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.leader.Leadership;

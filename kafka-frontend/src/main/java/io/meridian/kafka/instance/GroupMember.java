@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.instance;
 
+import io.meridian.engine.topic.instance.ConsumerInstance.Name;
 import io.meridian.engine.topic.model.Topic;
-import io.meridian.engine.topic.rest.ConsumerInstance.Name;
 import io.meridian.kafka.api.TopicIds;
 import io.meridian.kafka.group.InternalGroupClient;
 import java.util.LinkedHashMap;

@@ -3,12 +3,12 @@ package io.meridian.kafka.instance;
 
 import io.meridian.engine.CommandException;
 import io.meridian.engine.topic.ReadTopics;
+import io.meridian.engine.topic.instance.ConsumerInstance;
+import io.meridian.engine.topic.instance.InstanceOperations;
+import io.meridian.engine.topic.instance.InstanceOperations.ReadInstance;
+import io.meridian.engine.topic.instance.InstanceOperations.RemoveInstance;
+import io.meridian.engine.topic.instance.InstanceOperations.SaveInstance;
 import io.meridian.engine.topic.model.Topic;
-import io.meridian.engine.topic.rest.ConsumerInstance;
-import io.meridian.engine.topic.rest.InstanceOperations;
-import io.meridian.engine.topic.rest.InstanceOperations.ReadInstance;
-import io.meridian.engine.topic.rest.InstanceOperations.RemoveInstance;
-import io.meridian.engine.topic.rest.InstanceOperations.SaveInstance;
 import io.meridian.kafka.instance.InstanceCalls.Advance;
 import io.meridian.kafka.leader.Leadership;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.instance;
 
-import io.meridian.engine.topic.rest.ConsumerInstance;
-import io.meridian.engine.topic.rest.ConsumerInstance.Name;
-import io.meridian.engine.topic.rest.ConsumerInstance.Settings;
+import io.meridian.engine.topic.instance.ConsumerInstance;
+import io.meridian.engine.topic.instance.ConsumerInstance.Name;
+import io.meridian.engine.topic.instance.ConsumerInstance.Settings;
 import java.util.List;
 
 /**

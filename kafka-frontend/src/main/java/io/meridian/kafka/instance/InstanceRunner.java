@@ -3,7 +3,7 @@ package io.meridian.kafka.instance;
 
 import io.meridian.control.common.ControlException;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.topic.rest.ConsumerInstance;
+import io.meridian.engine.topic.instance.ConsumerInstance;
 import io.meridian.kafka.leader.Leadership;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

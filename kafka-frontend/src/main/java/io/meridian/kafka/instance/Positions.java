@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.instance;
 
+import io.meridian.engine.topic.instance.ConsumerInstance.Assigned;
+import io.meridian.engine.topic.instance.ConsumerInstance.Position;
 import io.meridian.engine.topic.model.Topic;
-import io.meridian.engine.topic.rest.ConsumerInstance.Assigned;
-import io.meridian.engine.topic.rest.ConsumerInstance.Position;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

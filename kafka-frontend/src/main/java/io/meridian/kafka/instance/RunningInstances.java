@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.instance;
 
-import io.meridian.engine.topic.rest.ConsumerInstance.Name;
+import io.meridian.engine.topic.instance.ConsumerInstance.Name;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

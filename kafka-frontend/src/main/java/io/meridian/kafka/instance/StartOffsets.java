@@ -3,8 +3,8 @@ package io.meridian.kafka.instance;
 
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.group.ReadOffsets;
+import io.meridian.engine.topic.instance.ConsumerInstance.OffsetReset;
 import io.meridian.engine.topic.model.TopicError;
-import io.meridian.engine.topic.rest.ConsumerInstance.OffsetReset;
 import io.meridian.kafka.leader.Leadership;
 import java.util.ArrayList;
 import java.util.List;

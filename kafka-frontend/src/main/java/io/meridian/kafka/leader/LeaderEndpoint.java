@@ -37,7 +37,7 @@ public final class LeaderEndpoint extends CoordinatorPeerGrpc.CoordinatorPeerImp
         private final ServerCallStreamObserver<CoordinatorResponse> responses;
 
         /** These two are guarded by the monitor. */
-        private final Backlog backlog = new Backlog();
+        private final SendBufferLimit sendBuffer = new SendBufferLimit();
 
         private boolean hasEnded;
 
@@ -72,7 +72,7 @@ public final class LeaderEndpoint extends CoordinatorPeerGrpc.CoordinatorPeerImp
             if (hasEnded) {
                 return;
             }
-            if (backlog.admits(responses, response.getSerializedSize())) {
+            if (sendBuffer.admits(responses, response.getSerializedSize())) {
                 responses.onNext(response);
             } else {
                 hasEnded = true;

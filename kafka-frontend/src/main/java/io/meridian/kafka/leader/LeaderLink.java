@@ -59,7 +59,7 @@ final class LeaderLink {
     /** One stream. Its callbacks run on an event loop, and so take no lock. */
     private final class Exchange implements ClientResponseObserver<CoordinatorRequest, CoordinatorResponse> {
         private final Map<Long, CompletableFuture<Bytes>> waiting = new ConcurrentHashMap<>();
-        private final Backlog backlog = new Backlog();
+        private final SendBufferLimit sendBuffer = new SendBufferLimit();
         private @Nullable ClientCallStreamObserver<CoordinatorRequest> requests;
         private volatile boolean hasEnded;
 
@@ -77,7 +77,7 @@ final class LeaderLink {
             CompletableFuture<Bytes> response = new CompletableFuture<>();
             waiting.put(id, response);
             var _ = response.whenComplete((_, _) -> waiting.remove(id));
-            if (hasEnded || !backlog.admits(requests(), request.getSerializedSize())) {
+            if (hasEnded || !sendBuffer.admits(requests(), request.getSerializedSize())) {
                 response.completeExceptionally(Errors.NOT_COORDINATOR.exception("node " + node + " is not reachable"));
             } else {
                 requests().onNext(request);

@@ -28,7 +28,7 @@ public final class Leadership {
         return database;
     }
 
-    public String group() {
+    public String raftGroup() {
         return route.name();
     }
 

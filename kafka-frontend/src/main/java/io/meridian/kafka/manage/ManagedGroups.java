@@ -9,7 +9,7 @@ import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.fetch.OffsetLookup;
 import io.meridian.kafka.group.GroupCaller;
-import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.group.GroupRequests;
 import io.meridian.router.audit.AuditEvent;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class ManagedGroups {
     /** Bounds the reads for one page, if the user may see few of the groups. */
     private static final int READS_MAX = 64;
 
-    private final GroupCoordinator coordinator;
+    private final GroupRequests coordinator;
     private final GroupCaller caller;
     private final TopicSession session;
     private final TopicAdmin admin;
@@ -70,7 +70,7 @@ public final class ManagedGroups {
         record Time(long timestamp) implements Target {}
     }
 
-    ManagedGroups(GroupCoordinator coordinator, GroupCaller caller, TopicAdmin admin, ManagedTopics topics) {
+    ManagedGroups(GroupRequests coordinator, GroupCaller caller, TopicAdmin admin, ManagedTopics topics) {
         this.coordinator = coordinator;
         this.caller = caller;
         this.session = caller.session();
@@ -80,7 +80,7 @@ public final class ManagedGroups {
 
     /** A page of the groups that the user may use, from a name on. It names no other group, not even as the next. */
     public ReadGroups.Page list(String from) {
-        ReadGroups.Page page = session.readLatest(new ReadGroups(from));
+        ReadGroups.Page page = session.readLinearizable(new ReadGroups(from));
         List<ReadGroups.Summary> visible = visibleIn(page);
         for (int i = 1; i < READS_MAX && page.next().filter(this::isHidden).isPresent(); i++) {
             page = session.read(new ReadGroups(page.next().get()));
@@ -114,7 +114,7 @@ public final class ManagedGroups {
         if (isHidden(group)) {
             throw Errors.GROUP_AUTHORIZATION_FAILED.exception("the user may not use this group");
         }
-        return visibleIn(session.readLatest(new ReadGroups(group))).stream()
+        return visibleIn(session.readLinearizable(new ReadGroups(group))).stream()
                 .findFirst()
                 .filter(first -> first.name().equals(group))
                 .orElseThrow(ManagedGroups::unknown);

@@ -3,9 +3,9 @@ package io.meridian.kafka.manage;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.topic.ReadBounds;
+import io.meridian.engine.topic.instance.AppendAll;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
-import io.meridian.engine.topic.rest.AppendAll;
 import io.meridian.kafka.admin.TopicAdmin;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.fetch.FetchOptions;
@@ -111,7 +111,8 @@ public final class ManagedRecords {
         if (!session.rights().mayConsume(topic)) {
             throw Errors.TOPIC_AUTHORIZATION_FAILED.exception("the user may not consume topic " + topic);
         }
-        ReadBounds.Result bounds = session.readLatest(new ReadBounds(List.of(new ReadBounds.Wanted(topic, partition))))
+        ReadBounds.Result bounds = session.readLinearizable(
+                        new ReadBounds(List.of(new ReadBounds.Wanted(topic, partition))))
                 .getFirst();
         if (bounds.error() != TopicError.NONE) {
             throw bounds.error().because("topic " + topic + " does not exist, or has no partition " + partition);

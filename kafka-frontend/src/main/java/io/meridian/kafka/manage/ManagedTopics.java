@@ -3,11 +3,11 @@ package io.meridian.kafka.manage;
 
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.admin.AdminOperations.Overview;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.admin.TopicAdmin;
-import io.meridian.kafka.admin.TopicConfigs;
+import io.meridian.kafka.admin.TopicConfigDefinitions;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -47,12 +47,13 @@ public final class ManagedTopics {
 
     private List<Description> describe(ReadTopics query) {
         List<Overview> overviews = admin.overviews(query);
-        Map<Topic.Id, TopicSettings> settings = new HashMap<>();
+        Map<Topic.Id, ConfigOverrides> settings = new HashMap<>();
         admin.settings(query).forEach(each -> settings.put(each.topic().id(), each.settings()));
         // A topic may have been deleted between the two reads.
         return overviews.stream()
                 .flatMap(each -> Stream.ofNullable(settings.get(each.topic().id()))
-                        .map(own -> new Description(each.topic(), each.partitions(), TopicConfigs.valuesOf(own))))
+                        .map(own ->
+                                new Description(each.topic(), each.partitions(), TopicConfigDefinitions.valuesOf(own))))
                 .toList();
     }
 
@@ -77,7 +78,7 @@ public final class ManagedTopics {
         return new Description(
                 created.topic().orElseThrow(),
                 Collections.nCopies(count, Partition.EMPTY),
-                TopicConfigs.valuesOf(created.settings()));
+                TopicConfigDefinitions.valuesOf(created.settings()));
     }
 
     /**
@@ -91,7 +92,7 @@ public final class ManagedTopics {
         if (grows) {
             var _ = admin.grow(name, partitions.getAsInt(), true).join();
         }
-        List<TopicConfigs.Change> changes = changesOf(configs, reset);
+        List<TopicConfigDefinitions.Change> changes = changesOf(configs, reset);
         if (!changes.isEmpty() || !grows) {
             admin.configure(name, changes, true, changes.isEmpty());
         }
@@ -104,11 +105,12 @@ public final class ManagedTopics {
         var _ = admin.delete(name, Topic.Id.NONE).join();
     }
 
-    private static List<TopicConfigs.Change> changesOf(Map<String, String> configs, List<String> reset) {
+    private static List<TopicConfigDefinitions.Change> changesOf(Map<String, String> configs, List<String> reset) {
         return Stream.concat(
                         configs.entrySet().stream()
-                                .map(each -> new TopicConfigs.Change(each.getKey(), OpType.SET, each.getValue())),
-                        reset.stream().map(name -> new TopicConfigs.Change(name, OpType.DELETE, null)))
+                                .map(each ->
+                                        new TopicConfigDefinitions.Change(each.getKey(), OpType.SET, each.getValue())),
+                        reset.stream().map(name -> new TopicConfigDefinitions.Change(name, OpType.DELETE, null)))
                 .toList();
     }
 

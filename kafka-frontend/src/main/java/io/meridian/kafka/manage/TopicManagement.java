@@ -7,7 +7,7 @@ import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.group.GroupCaller;
-import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.group.GroupRequests;
 import io.meridian.kafka.produce.RecordProducer;
 import io.meridian.kafka.session.RoutedTopicSession;
 import io.meridian.kafka.wire.RequestChannel;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.requests.ApiError;
  */
 public record TopicManagement(
         KafkaNode node,
-        GroupCoordinator groups,
+        GroupRequests groups,
         RecordProducer producer,
         Supplier<ScheduledExecutorService> loops,
         SharedBudget memory,

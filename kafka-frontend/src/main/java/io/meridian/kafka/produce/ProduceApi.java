@@ -47,14 +47,15 @@ public final class ProduceApi {
     private static final int DECOMPRESSIONS_MAX =
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
-    private static final ApiError OVERTAKING =
+    private static final ApiError EARLIER_BATCH_FAILED =
             new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch for this partition has failed; resend it first");
 
     private final ProduceOrder order = new ProduceOrder(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
     private final DatabasePermits permits = new DatabasePermits(DECOMPRESSIONS_MAX);
 
     /** A batch that has passed the checks, and the place of its outcome in the response. */
-    private record Accepted(Append.Batch batch, ProduceOrder.Ticket ticket, PartitionProduceResponse response) {}
+    private record Accepted(
+            Append.Batch batch, ProduceOrder.AdmittedBatch admitted, PartitionProduceResponse response) {}
 
     private ProduceApi() {}
 
@@ -117,8 +118,8 @@ public final class ProduceApi {
                     }
                     order.admit(call.context().connectionId(), batch)
                             .ifPresentOrElse(
-                                    ticket -> accepted.add(new Accepted(batch, ticket, outcome)),
-                                    () -> fail(outcome, OVERTAKING));
+                                    admitted -> accepted.add(new Accepted(batch, admitted, outcome)),
+                                    () -> fail(outcome, EARLIER_BATCH_FAILED));
                 } catch (ApiException invalid) {
                     fail(outcome, KafkaErrors.of(invalid));
                 }
@@ -155,7 +156,7 @@ public final class ProduceApi {
             }
             return null;
         });
-        accepted.forEach(each -> order.submitted(each.ticket, reported));
+        accepted.forEach(each -> order.submitted(each.admitted, reported));
         return reported;
     }
 
@@ -171,7 +172,7 @@ public final class ProduceApi {
                 fail(each.response, KafkaErrors.of(refusal));
                 // A partition that reports a wrong sequence knows the producer, and keeps its order by itself.
                 if (refusal.error() != TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-                    order.refused(each.ticket);
+                    order.refused(each.admitted);
                 }
             });
         }
@@ -182,9 +183,9 @@ public final class ProduceApi {
         for (Accepted each : accepted) {
             fail(each.response, error);
             if (isRetriable) {
-                order.failedTemporarily(each.ticket);
+                order.failedTemporarily(each.admitted);
             } else {
-                order.refused(each.ticket);
+                order.refused(each.admitted);
             }
         }
     }

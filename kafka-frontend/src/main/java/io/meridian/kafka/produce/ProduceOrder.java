@@ -17,73 +17,74 @@ import java.util.concurrent.Executor;
  * failed one returns, or until it is clear that it will not return on this connection. Thread-safe.
  */
 final class ProduceOrder {
-    private final Executor afterHold;
-    private final Map<Lane, CompletableFuture<?>> firstBatches = new ConcurrentHashMap<>();
-    private final Map<Lane, Ticket> failed = new ConcurrentHashMap<>();
+    private final Executor afterRetryDelay;
+    private final Map<ProducerPartition, CompletableFuture<?>> firstBatches = new ConcurrentHashMap<>();
+    private final Map<ProducerPartition, AdmittedBatch> failed = new ConcurrentHashMap<>();
 
     /** The batches of one producer for one partition on one connection. */
-    record Lane(String connection, String topic, int partition, long producerId, short producerEpoch) {}
+    record ProducerPartition(String connection, String topic, int partition, long producerId, short producerEpoch) {}
 
     /**
      * An admitted batch.
      *
      * @param rank its sequence; for a producer without sequences, the oldest timestamp, which a resent batch keeps
      */
-    record Ticket(Lane lane, long rank) {
+    record AdmittedBatch(ProducerPartition producerPartition, long rank) {
         boolean isFirst() {
-            return lane.producerId != BatchHeader.NO_PRODUCER && rank == 0;
+            return producerPartition.producerId != BatchHeader.NO_PRODUCER && rank == 0;
         }
     }
 
-    /** @param afterHold runs a task once a client has had the time to learn of a failure */
-    ProduceOrder(Executor afterHold) {
-        this.afterHold = afterHold;
+    /** @param afterRetryDelay runs a task once a client has had the time to learn of a failure */
+    ProduceOrder(Executor afterRetryDelay) {
+        this.afterRetryDelay = afterRetryDelay;
     }
 
     /** Returns nothing if the batch must be refused. It may wait for the outcome of an earlier batch. */
-    Optional<Ticket> admit(String connection, Append.Batch batch) {
+    Optional<AdmittedBatch> admit(String connection, Append.Batch batch) {
         BatchHeader header = BatchHeader.of(batch.bytes());
-        Lane lane = new Lane(connection, batch.topic(), batch.partition(), header.producerId(), header.producerEpoch());
+        ProducerPartition producerPartition = new ProducerPartition(
+                connection, batch.topic(), batch.partition(), header.producerId(), header.producerEpoch());
         long rank = header.producerId() == BatchHeader.NO_PRODUCER ? batch.minTimestamp() : header.baseSequence();
-        CompletableFuture<?> first = firstBatches.get(lane);
+        CompletableFuture<?> first = firstBatches.get(producerPartition);
         if (first != null) {
             var _ = first.join();
         }
-        Ticket earlier = failed.get(lane);
+        AdmittedBatch earlier = failed.get(producerPartition);
         if (earlier != null) {
             if (rank > earlier.rank) {
                 return Optional.empty();
             }
-            failed.remove(lane, earlier);
+            failed.remove(producerPartition, earlier);
         }
-        return Optional.of(new Ticket(lane, rank));
+        return Optional.of(new AdmittedBatch(producerPartition, rank));
     }
 
     /** @param reported completes once a failure of the batch, if there is one, has been reported to this class */
-    void submitted(Ticket ticket, CompletableFuture<?> reported) {
-        if (ticket.isFirst()) {
-            firstBatches.put(ticket.lane, reported);
-            var _ = reported.whenComplete((_, _) -> firstBatches.remove(ticket.lane, reported));
+    void submitted(AdmittedBatch admitted, CompletableFuture<?> reported) {
+        if (admitted.isFirst()) {
+            firstBatches.put(admitted.producerPartition, reported);
+            var _ = reported.whenComplete((_, _) -> firstBatches.remove(admitted.producerPartition, reported));
         }
     }
 
     /** Notes a failure that is not the batch's fault, and that its producer will retry. */
-    void failedTemporarily(Ticket ticket) {
-        if (failed.putIfAbsent(ticket.lane, ticket) == null) {
-            afterHold.execute(() -> expire(ticket));
+    void failedTemporarily(AdmittedBatch admitted) {
+        if (failed.putIfAbsent(admitted.producerPartition, admitted) == null) {
+            afterRetryDelay.execute(() -> expire(admitted));
         }
     }
 
     /** Notes any other failure. An idempotent producer then resends the sequence, or starts a new epoch. */
-    void refused(Ticket ticket) {
-        if (ticket.isFirst()) {
-            failedTemporarily(ticket);
+    void refused(AdmittedBatch admitted) {
+        if (admitted.isFirst()) {
+            failedTemporarily(admitted);
         }
     }
 
-    // An equal ticket belongs to a later failure of the same batch, and has its own expiry.
+    // An equal entry belongs to a later failure of the same batch, and has its own expiry.
     @SuppressWarnings("ReferenceEquality")
-    private void expire(Ticket ticket) {
-        failed.computeIfPresent(ticket.lane, (_, current) -> current == ticket ? null : current);
+    private void expire(AdmittedBatch admitted) {
+        failed.computeIfPresent(admitted.producerPartition, (_, current) -> current == admitted ? null : current);
     }
 }

@@ -30,25 +30,25 @@ final class RecordBatches {
     private static final int BATCH_BYTES_MAX = 256 << 10;
 
     private final long nowMillis;
-    private final List<Draft> drafts = new ArrayList<>();
-    private final Map<TopicPartition, Draft> open = new HashMap<>();
+    private final List<PendingBatch> pendingBatches = new ArrayList<>();
+    private final Map<TopicPartition, PendingBatch> open = new HashMap<>();
 
     /** Of each record, in the order in which they were added. */
-    private final List<Place> places = new ArrayList<>();
+    private final List<RecordPosition> places = new ArrayList<>();
 
     /** Like Kafka's sticky partitioner, this keeps the records without a key together, and so in order. */
     private final int sticky = ThreadLocalRandom.current().nextInt();
 
-    private record Place(Draft draft, int offsetDelta) {}
+    private record RecordPosition(PendingBatch pending, int offsetDelta) {}
 
     /** The records of one batch. */
-    private static final class Draft {
+    private static final class PendingBatch {
         private final int index;
         private final TopicPartition target;
         private final List<SimpleRecord> records = new ArrayList<>();
         private long bytes = BatchHeader.BYTES;
 
-        Draft(int index, TopicPartition target) {
+        PendingBatch(int index, TopicPartition target) {
             this.index = index;
             this.target = target;
         }
@@ -69,17 +69,17 @@ final class RecordBatches {
         SimpleRecord simple = simpleOf(record);
         int bytes = DefaultRecord.sizeInBytes(
                 Integer.MAX_VALUE, Long.MAX_VALUE, simple.key(), simple.value(), simple.headers());
-        Draft draft = open.get(target);
-        if (draft == null
-                || draft.bytes + bytes
+        PendingBatch pending = open.get(target);
+        if (pending == null
+                || pending.bytes + bytes
                         > Math.min(BATCH_BYTES_MAX, topic.config().batchBytesMax())) {
-            draft = new Draft(drafts.size(), target);
-            drafts.add(draft);
-            open.put(target, draft);
+            pending = new PendingBatch(pendingBatches.size(), target);
+            pendingBatches.add(pending);
+            open.put(target, pending);
         }
-        places.add(new Place(draft, draft.records.size()));
-        draft.records.add(simple);
-        draft.bytes += bytes;
+        places.add(new RecordPosition(pending, pending.records.size()));
+        pending.records.add(simple);
+        pending.bytes += bytes;
     }
 
     /** A key goes to the partition that Java's producer would choose for it. */
@@ -105,25 +105,25 @@ final class RecordBatches {
     /** Throws Kafka's exception if a native producer would be refused one of the batches. */
     List<Append.Batch> build() {
         BatchChecker checker = new BatchChecker(true);
-        return drafts.stream()
-                .map(draft -> checker.check(draft.target.topic(), draft.target.partition(), draft.build()))
+        return pendingBatches.stream()
+                .map(pending -> checker.check(pending.target.topic(), pending.target.partition(), pending.build()))
                 .toList();
     }
 
     /** Turns the results of the batches into those of the records. */
     List<Produced> producedBy(List<Append.Result> results) {
         return places.stream()
-                .map(place -> producedBy(place, results.get(place.draft.index)))
+                .map(place -> producedBy(place, results.get(place.pending.index)))
                 .toList();
     }
 
-    private static Produced producedBy(Place place, Append.Result result) {
+    private static Produced producedBy(RecordPosition place, Append.Result result) {
         long timestamp = result.appendMillis() == BatchHeader.NO_TIMESTAMP
-                ? place.draft.records.get(place.offsetDelta).timestamp()
+                ? place.pending.records.get(place.offsetDelta).timestamp()
                 : result.appendMillis();
         return new Produced(
-                place.draft.target.topic(),
-                place.draft.target.partition(),
+                place.pending.target.topic(),
+                place.pending.target.partition(),
                 result.baseOffset() + place.offsetDelta,
                 timestamp);
     }

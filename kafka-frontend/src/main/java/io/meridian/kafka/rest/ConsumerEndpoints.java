@@ -3,10 +3,10 @@ package io.meridian.kafka.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.meridian.engine.topic.group.ReadOffsets;
-import io.meridian.engine.topic.rest.ConsumerInstance;
-import io.meridian.engine.topic.rest.ConsumerInstance.Name;
-import io.meridian.engine.topic.rest.ConsumerInstance.OffsetReset;
-import io.meridian.engine.topic.rest.ConsumerInstance.Settings;
+import io.meridian.engine.topic.instance.ConsumerInstance;
+import io.meridian.engine.topic.instance.ConsumerInstance.Name;
+import io.meridian.engine.topic.instance.ConsumerInstance.OffsetReset;
+import io.meridian.engine.topic.instance.ConsumerInstance.Settings;
 import io.meridian.http.HttpException;
 import io.meridian.http.Response;
 import io.meridian.kafka.api.TopicRights;
@@ -58,9 +58,9 @@ record ConsumerEndpoints(InstanceService instances) {
         if (topics.isEmpty() || topics.size() > TOPICS_MAX) {
             throw HttpException.badRequest("expected 'topic', or 1 to " + TOPICS_MAX + " 'topics'");
         }
-        Consumption consumption =
-                new Consumption(instances, call, name, settingsOf(call.request().headers()), topics);
-        long waitMillis = Page.waitMillisOf(call, body);
+        ConsumeCall consumption =
+                new ConsumeCall(instances, call, name, settingsOf(call.request().headers()), topics);
+        long waitMillis = RecordPage.waitMillisOf(call, body);
         call.session().exemptReads();
         var _ = call.requireTopics(topics.stream(), call.session().rights()::mayConsume);
         return consumption.run(waitMillis);
@@ -145,7 +145,7 @@ record ConsumerEndpoints(InstanceService instances) {
                 .toList();
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (ReadOffsets.Position found :
-                call.session().readLatest(new ReadOffsets(name.group(), Optional.of(wanted)))) {
+                call.session().readLinearizable(new ReadOffsets(name.group(), Optional.of(wanted)))) {
             found.committed()
                     .ifPresent(committed ->
                             offsets.put(new TopicPartition(found.topic(), found.partition()), committed.offset()));

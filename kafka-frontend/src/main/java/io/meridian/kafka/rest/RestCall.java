@@ -46,25 +46,26 @@ final class RestCall {
 
     private final KafkaNode node;
     private final Request request;
-    private final RequestSession lent;
+    private final RequestSession routerSession;
     private final RoutedTopicSession session;
     private final MemoryReservation memory;
     private final CountDownLatch waitsEnded = new CountDownLatch(1);
 
-    RestCall(KafkaNode node, Request request, RequestSession lent, SharedBudget budget) {
+    RestCall(KafkaNode node, Request request, RequestSession routerSession, SharedBudget budget) {
         this.node = node;
         this.request = request;
-        this.lent = lent;
-        this.memory = new MemoryReservation(budget, lent.access().databaseId(), MEMORY_WAIT_MILLIS_MAX, this::mayWait);
+        this.routerSession = routerSession;
+        this.memory = new MemoryReservation(
+                budget, routerSession.access().databaseId(), MEMORY_WAIT_MILLIS_MAX, this::mayWait);
         this.session = new RoutedTopicSession(node, new CommandChannel() {
             @Override
             public Access access() {
-                return lent.access();
+                return routerSession.access();
             }
 
             @Override
             public void execute(Args line, Consistency level, ReplySink sink) {
-                lent.execute(line, level, sink);
+                routerSession.execute(line, level, sink);
             }
         });
     }
@@ -79,12 +80,12 @@ final class RestCall {
     }
 
     int database() {
-        return lent.access().databaseId();
+        return routerSession.access().databaseId();
     }
 
     /** See {@link RequestSession#delivery}. */
     CompletionStage<Boolean> delivery() {
-        return lent.delivery();
+        return routerSession.delivery();
     }
 
     TopicAdmin admin() {
@@ -147,7 +148,7 @@ final class RestCall {
                 .anyMatch(each -> each.partition()
                         >= Objects.requireNonNull(topics.get(each.topic())).partitions())) {
             // Only the latest state can say that a topic has not grown.
-            session.readLatest(ReadTopics.named(List.copyOf(topics.keySet())))
+            session.readLinearizable(ReadTopics.named(List.copyOf(topics.keySet())))
                     .topics()
                     .forEach(topic -> topics.put(topic.name(), topic));
         }

@@ -29,9 +29,9 @@ final class TopicEndpoints {
         if (positions.isEmpty()) {
             throw HttpException.badRequest("expected 'topic', 'partition' and 'offset', or 'topicPartitionOffsets'");
         }
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Page.waitMillisOf(call, body));
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RecordPage.waitMillisOf(call, body));
         while (true) {
-            Page page = Page.read(
+            RecordPage page = RecordPage.read(
                     call, positions, Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
             page.throwIf(call, _ -> true);
             if (page.hasRecords() || page.advances().isEmpty() || !call.mayWait()) {

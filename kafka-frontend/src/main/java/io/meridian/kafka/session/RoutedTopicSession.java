@@ -84,7 +84,7 @@ public final class RoutedTopicSession implements TopicSession {
     }
 
     @Override
-    public String group() {
+    public String raftGroup() {
         return mainRoute().name();
     }
 
@@ -113,7 +113,7 @@ public final class RoutedTopicSession implements TopicSession {
     }
 
     @Override
-    public <R> R readLatest(TopicOperation.Read<R> query) {
+    public <R> R readLinearizable(TopicOperation.Read<R> query) {
         return run(query, Consistency.LINEARIZABLE);
     }
 
@@ -126,14 +126,14 @@ public final class RoutedTopicSession implements TopicSession {
         }
         try {
             requireHomeReachable();
-            return new Confirmed<>(readLatest(query), Optional.empty());
+            return new Confirmed<>(readLinearizable(query), Optional.empty());
         } catch (CommandException | NotLeaderOrFollowerException failed) {
             return new Confirmed<>(nearest, Optional.of(KafkaErrors.of(failed, request)));
         }
     }
 
     private void requireHomeReachable() {
-        String group = group();
+        String group = raftGroup();
         boolean isCutOff = node.router().views().stream()
                 .anyMatch(view ->
                         view.group().equals(group) && view.hasState() && view.leaderSilenceMillis() > CUT_OFF_MILLIS);

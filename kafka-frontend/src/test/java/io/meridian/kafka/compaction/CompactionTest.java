@@ -15,12 +15,12 @@ import io.meridian.engine.topic.admin.AdminOperations.ConfigureTopic;
 import io.meridian.engine.topic.admin.AdminOperations.CreateTopic;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.admin.Maintain;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.compaction.CompactionJob;
 import io.meridian.engine.topic.compaction.CompactionOperations.AbandonCompaction;
 import io.meridian.engine.topic.compaction.CompactionOperations.BeginCompaction;
 import io.meridian.engine.topic.compaction.CompactionOperations.SwapSegments;
-import io.meridian.engine.topic.compaction.Job;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicLimits;
@@ -242,7 +242,7 @@ final class CompactionTest {
     void turningCompactionOffStopsARunAtOnce() {
         TestPartition partition = dirtyPartition();
         ConfigureTopic off =
-                new ConfigureTopic(TOPIC, TopicSettings.NONE, TopicSettings.NONE, TestPartition.config(TINY, null));
+                new ConfigureTopic(TOPIC, ConfigOverrides.NONE, ConfigOverrides.NONE, TestPartition.config(TINY, null));
         beforeFirstSwap(partition, () -> partition.topics.run(off));
         assertThatThrownBy(() -> partition.pass(SECOND)).hasMessageStartingWith("PRODUCER_FENCED");
 
@@ -275,13 +275,14 @@ final class CompactionTest {
     void partitionsTakeTurnsAndAFailedOneWaits() {
         TestPartition partition = dirtyPartition();
         TestTopics topics = partition.topics;
-        topics.run(new CreateTopic("u", 1, partition.log().topic().config(), TopicSettings.NONE, false));
+        topics.run(new CreateTopic("u", 1, partition.log().topic().config(), ConfigOverrides.NONE, false));
         topics.append("u", 0, topics.batch("a"));
         topics.append("u", 0, topics.batch("a"));
         topics.redis.pass(SECOND);
         topics.run(new Maintain());
 
-        List<Job> jobs = Stream.generate(() -> topics.run(new BeginCompaction()).orElseThrow())
+        List<CompactionJob> jobs = Stream.generate(
+                        () -> topics.run(new BeginCompaction()).orElseThrow())
                 .limit(3)
                 .toList();
         assertThat(jobs).extracting(job -> job.topic().name()).containsExactly(TOPIC, "u", TOPIC);

@@ -13,12 +13,12 @@ import io.meridian.engine.topic.OpenTransactions;
 import io.meridian.engine.topic.PartitionLog;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.admin.AdminOperations.CreateTopic;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.admin.Maintain;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.compaction.CompactionJob;
 import io.meridian.engine.topic.compaction.CompactionOperations.BeginCompaction;
 import io.meridian.engine.topic.compaction.CompactionOperations.IsCompactionDue;
 import io.meridian.engine.topic.compaction.CompactionOperations.SwapSegments;
-import io.meridian.engine.topic.compaction.Job;
 import io.meridian.engine.topic.model.AbortedRange;
 import io.meridian.engine.topic.model.ProducerEpoch;
 import io.meridian.engine.topic.model.TopicConfig;
@@ -83,7 +83,7 @@ final class TestPartition implements RunContext {
     }
 
     TestPartition(TopicConfig config) {
-        var _ = topics.run(new CreateTopic(TOPIC, 1, config, TopicSettings.NONE, false));
+        var _ = topics.run(new CreateTopic(TOPIC, 1, config, ConfigOverrides.NONE, false));
     }
 
     /** A config with {@code cleanup.policy=compact,delete}, and no retention. */
@@ -168,7 +168,7 @@ final class TestPartition implements RunContext {
     }
 
     void runOnce() {
-        Optional<Job> job = topics.run(new BeginCompaction());
+        Optional<CompactionJob> job = topics.run(new BeginCompaction());
         if (job.isPresent()) {
             runs++;
             try {

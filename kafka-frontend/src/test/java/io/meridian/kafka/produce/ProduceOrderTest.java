@@ -53,10 +53,10 @@ class ProduceOrderTest {
 
     @Test
     void aBatchWaitsForItsProducersFirstOneAndFailsWithIt() {
-        ProduceOrder.Ticket first = order.admit("a", idempotent(0, 0)).orElseThrow();
+        ProduceOrder.AdmittedBatch first = order.admit("a", idempotent(0, 0)).orElseThrow();
         CompletableFuture<Void> reported = new CompletableFuture<>();
         order.submitted(first, reported);
-        CompletableFuture<Optional<ProduceOrder.Ticket>> second = new CompletableFuture<>();
+        CompletableFuture<Optional<ProduceOrder.AdmittedBatch>> second = new CompletableFuture<>();
         Thread waiting = Thread.startVirtualThread(() -> second.complete(order.admit("a", idempotent(0, 1))));
         while (waiting.getState() != Thread.State.WAITING && !second.isDone()) {
             Thread.onSpinWait();

@@ -25,7 +25,7 @@ import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.propose.Proposal;
-import io.meridian.store.segment.SegmentWriter;
+import io.meridian.store.segment.SegmentAppender;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.sleep.WakeException;
@@ -79,7 +79,7 @@ public final class Applier extends StateMachineAdapter {
     private final ReplicaCounters counters;
     private final SnapshotFiles snapshots;
     private final ReplicaSleep sleep;
-    private final SegmentWriter segments;
+    private final SegmentAppender segments;
     private final Runnable afterEntry;
     private final AppliedWaiters waiters;
     private final EffectListeners effectListeners;
@@ -281,7 +281,7 @@ public final class Applier extends StateMachineAdapter {
         try {
             effects = state.apply(index, entry, proposal == null ? List.of() : proposal.batches);
             List<SegmentAppend> appends = state.takeAppends();
-            recordBytes = SegmentWriter.bytesOf(appends);
+            recordBytes = SegmentAppender.bytesOf(appends);
             segments.write(appends);
         } finally {
             segments.endEntry();

@@ -23,12 +23,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SegmentFolder implements SegmentReader {
     private final SegmentOwner owner;
     private final SegmentFiles files;
-    private final SegmentWriter writer;
+    private final SegmentAppender writer;
     private final LocalReads reads;
     private final FileChecks checks;
     private final GapFiller gaps;
-    private final Inventory inventory;
-    private final Upkeep upkeep;
+    private final FolderReconciler reconciler;
+    private final FolderMaintenance maintenance;
 
     /** Provides the bytes of a segment from elsewhere. */
     public interface Source {
@@ -51,12 +51,12 @@ public final class SegmentFolder implements SegmentReader {
     SegmentFolder(SegmentDisk disk, SegmentOwner owner, AtomicLong nodeCheckpoints, NodeClock clock) {
         this.owner = owner;
         this.files = new SegmentFiles(disk, nodeCheckpoints, owner::stop);
-        this.writer = new SegmentWriter(files, owner, clock);
+        this.writer = new SegmentAppender(files, owner, clock);
         this.reads = new LocalReads(files);
         this.checks = new FileChecks(files);
         this.gaps = new GapFiller(files);
-        this.inventory = new Inventory(files, writer, owner, clock);
-        this.upkeep = new Upkeep(files, inventory, gaps, clock);
+        this.reconciler = new FolderReconciler(files, writer, owner, clock);
+        this.maintenance = new FolderMaintenance(files, reconciler, gaps, clock);
     }
 
     /** Finds the existing files. Call it before the first entry is applied. */
@@ -64,7 +64,7 @@ public final class SegmentFolder implements SegmentReader {
         files.open();
     }
 
-    public SegmentWriter writer() {
+    public SegmentAppender writer() {
         return writer;
     }
 
@@ -77,7 +77,7 @@ public final class SegmentFolder implements SegmentReader {
     public void stateReplaced() {
         files.changed();
         // The log that had the latest batches may be gone.
-        upkeep.syncSoon();
+        maintenance.syncSoon();
     }
 
     @Override
@@ -170,17 +170,17 @@ public final class SegmentFolder implements SegmentReader {
      * is cheap unless the segments or the files have changed.
      */
     public Optional<List<MissingSegment>> missing() throws IOException {
-        return inventory.missing();
+        return reconciler.missing();
     }
 
     /** Like {@link #missing}, but about a second old. Never blocks. */
     public List<MissingSegment> lastMissing() {
-        return inventory.lastMissing();
+        return reconciler.lastMissing();
     }
 
     /** Whether the state certainly names no segment. Never blocks. */
     public boolean isKnownEmpty() {
-        return inventory.isCurrent() && lastMissing().isEmpty() && files.all().isEmpty();
+        return reconciler.isCurrent() && lastMissing().isEmpty() && files.all().isEmpty();
     }
 
     /**
@@ -194,12 +194,12 @@ public final class SegmentFolder implements SegmentReader {
 
     /** Keeps all files, also those that the state ceases to name, for a backup or a move. */
     public Hold hold() {
-        return inventory.hold();
+        return reconciler.hold();
     }
 
     /** The figures for missing segments are about a second old. Never blocks on the disk. */
     public SegmentStats stats() {
-        List<MissingSegment> missing = inventory.lastMissing();
+        List<MissingSegment> missing = reconciler.lastMissing();
         return new SegmentStats(
                 files.all().size(),
                 files.all().stream().mapToLong(SegmentFile::size).sum(),
@@ -214,12 +214,12 @@ public final class SegmentFolder implements SegmentReader {
 
     /** Starts the background work, if there is any. Never blocks. */
     void tick(Executor background) {
-        upkeep.tick(background);
+        maintenance.tick(background);
     }
 
     /** Waits for the background work; the folder may then be moved or deleted. */
     void close() {
-        upkeep.close();
+        maintenance.close();
         files.close();
     }
 }

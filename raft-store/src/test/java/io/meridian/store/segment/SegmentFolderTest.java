@@ -110,7 +110,7 @@ final class SegmentFolderTest {
 
     private void passSeconds(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            nanos.addAndGet(Upkeep.ROUND_NANOS);
+            nanos.addAndGet(FolderMaintenance.ROUND_NANOS);
             node.tick();
         }
     }

@@ -120,7 +120,7 @@ final class SegmentPowerLossSimulationTest {
                 repair();
             } else {
                 disk.restart(); // Background work only logs its failures.
-                nanos.addAndGet(Inventory.KEPT_NANOS);
+                nanos.addAndGet(FolderReconciler.KEPT_NANOS);
                 folder.tick(Runnable::run);
             }
         }

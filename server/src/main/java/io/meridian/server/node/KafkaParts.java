@@ -5,7 +5,7 @@ import io.meridian.kafka.KafkaApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.compaction.Compactor;
-import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.group.GroupRequests;
 import io.meridian.kafka.group.shard.Shards;
 import io.meridian.kafka.instance.InstanceService;
 import io.meridian.kafka.leader.LeaderServices;
@@ -45,7 +45,7 @@ public final class KafkaParts implements AutoCloseable {
     private final KafkaNode node;
     private final LeaderServices leaders;
     private final Shards shards = new Shards();
-    private final GroupCoordinator groups;
+    private final GroupRequests groups;
     private final List<KafkaApi> apis;
     private final Compactor compactor;
     private final Maintenance maintenance;
@@ -73,7 +73,7 @@ public final class KafkaParts implements AutoCloseable {
         router.servePartitions(new PartitionStreams(node, heapBytes / BUDGET_HEAP_DIVISOR));
         this.leaders = leaders;
         leaders.register(Shards.SERVICE, shards);
-        this.groups = GroupCoordinator.of(leaders);
+        this.groups = GroupRequests.of(leaders);
         this.instances = new InstanceService(leaders, heapBytes / REST_HEAP_DIVISOR);
         leaders.register(InstanceService.SERVICE, instances);
         this.producer = new RecordProducer(router);
@@ -141,7 +141,7 @@ public final class KafkaParts implements AutoCloseable {
         return compactor;
     }
 
-    public GroupCoordinator groups() {
+    public GroupRequests groups() {
         return groups;
     }
 

@@ -15,18 +15,18 @@ import io.meridian.engine.topic.ReplayBatch;
 import io.meridian.engine.topic.TopicExtension;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.admin.AdminOperations;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.admin.Maintain;
-import io.meridian.engine.topic.admin.TopicSettings;
-import io.meridian.engine.topic.bridge.FeedRetention;
 import io.meridian.engine.topic.compaction.CompactionOperations;
 import io.meridian.engine.topic.compaction.CompactionSchedule;
 import io.meridian.engine.topic.group.CoordinatorOperations;
 import io.meridian.engine.topic.group.GroupCleanup;
 import io.meridian.engine.topic.group.ReadGroups;
 import io.meridian.engine.topic.group.ReadOffsets;
-import io.meridian.engine.topic.rest.AppendAll;
-import io.meridian.engine.topic.rest.InstanceOperations;
-import io.meridian.engine.topic.rest.RestExpiry;
+import io.meridian.engine.topic.instance.AppendAll;
+import io.meridian.engine.topic.instance.InstanceOperations;
+import io.meridian.engine.topic.instance.RestExpiry;
+import io.meridian.engine.topic.redis.FeedRetention;
 import io.meridian.engine.topic.transaction.TransactionExtension;
 import io.meridian.engine.topic.transaction.TransactionOperations;
 import java.util.List;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /** The operations on topics that this version knows, and the features that build on topics. */
 public final class TopicOperations {
     static final List<TopicExtension> EXTENSIONS = List.of(
-            TopicSettings.EXTENSION,
+            ConfigOverrides.EXTENSION,
             new GroupCleanup(),
             new RestExpiry(),
             new TransactionExtension(),

@@ -18,7 +18,8 @@ public final class AdminOperations {
     private AdminOperations() {}
 
     /** Creates a topic. A dry run only checks that it could, and returns nothing. */
-    public record CreateTopic(String name, int partitions, TopicConfig config, TopicSettings settings, boolean isDryRun)
+    public record CreateTopic(
+            String name, int partitions, TopicConfig config, ConfigOverrides settings, boolean isDryRun)
             implements TopicOperation.Write<Optional<Topic>> {
         @Override
         public Optional<Topic> run(TopicState state) {
@@ -50,12 +51,12 @@ public final class AdminOperations {
      *
      * <p>It counts as a removal, because lowering a retention is how a full disk is relieved.
      */
-    public record ConfigureTopic(String name, TopicSettings expected, TopicSettings settings, TopicConfig config)
-            implements TopicOperation.Removal<Optional<TopicSettings>> {
+    public record ConfigureTopic(String name, ConfigOverrides expected, ConfigOverrides settings, TopicConfig config)
+            implements TopicOperation.Removal<Optional<ConfigOverrides>> {
         @Override
-        public Optional<TopicSettings> run(TopicState state) {
+        public Optional<ConfigOverrides> run(TopicState state) {
             Topic topic = state.topics().require(Topic.Ref.of(name));
-            TopicSettings current = TopicSettings.of(state, topic);
+            ConfigOverrides current = ConfigOverrides.of(state, topic);
             if (!current.equals(expected)) {
                 return Optional.of(current);
             }
@@ -93,7 +94,7 @@ public final class AdminOperations {
             }
             log.trimTo(offset == END ? end : offset);
             // The new oldest segment may expire earlier than the deleted one would have.
-            log.reviewBy(state.nowMillis());
+            log.checkBy(state.nowMillis());
             return log.partition().startOffset();
         }
     }
@@ -103,13 +104,13 @@ public final class AdminOperations {
         @Override
         public List<Configured> run(TopicState state) {
             return topics.run(state).topics().stream()
-                    .map(topic -> new Configured(topic, TopicSettings.of(state, topic)))
+                    .map(topic -> new Configured(topic, ConfigOverrides.of(state, topic)))
                     .toList();
         }
     }
 
     /** A topic with its settings. */
-    public record Configured(Topic topic, TopicSettings settings) {}
+    public record Configured(Topic topic, ConfigOverrides settings) {}
 
     /** Reads the offsets and sizes of all partitions of topics. */
     public record ReadOverviews(ReadTopics topics) implements TopicOperation.Read<List<Overview>> {

@@ -19,10 +19,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A clock that jumps ahead would expire all records. So a run that is long overdue keeps records and producers for
  * another hour, in which the clock can be corrected. A correction shows as a run that is earlier than the previous one,
- * and has all partitions reviewed, because the wrong clock may have postponed them.
+ * and has all partitions checked, because the wrong clock may have postponed them.
  */
 public record Maintain() implements TopicOperation.Removal<Integer> {
-    /** The reviews and deleted segments of one run. Changing any of these constants needs a feature level. */
+    /** The checks and deleted segments of one run. Changing any of these constants needs a feature level. */
     private static final int STEPS_MAX = 256;
 
     /** A run is this late only if the clock has jumped, or if the group has had no leader. */
@@ -40,7 +40,7 @@ public record Maintain() implements TopicOperation.Removal<Integer> {
     public Integer run(TopicState state) {
         long graceEndMillis = checkClock(state);
         state.tables().remove(TopicSummary.MAINTENANCE, Key.ROOT);
-        int deleted = reviewDuePartitions(state, new Retention(state.nowMillis(), graceEndMillis));
+        int deleted = checkDuePartitions(state, new Retention(state.nowMillis(), graceEndMillis));
         if (state.nowMillis() < graceEndMillis) {
             state.maintainBy(graceEndMillis);
         } else {
@@ -48,7 +48,7 @@ public record Maintain() implements TopicOperation.Removal<Integer> {
             state.extensions().forEach(extension -> extension.expire(state));
         }
         state.extensions().forEach(extension -> extension.maintain(state));
-        state.maintainBy(state.reviews().nextMillis());
+        state.maintainBy(state.maintenanceSchedule().nextMillis());
         return deleted;
     }
 
@@ -69,7 +69,7 @@ public record Maintain() implements TopicOperation.Removal<Integer> {
         long graceEndMillis = last.graceEndMillis;
         if (last.millis - nowMillis >= ClockJumps.STEP_BACK_MILLIS_MIN) {
             graceEndMillis = 0;
-            state.reviews().addAll(Key.ROOT);
+            state.maintenanceSchedule().addAll(Key.ROOT);
         } else if (nowMillis - dueMillis > OVERDUE_MILLIS && last.graceEndMillis <= last.millis) {
             // Not twice in a row, or a node that runs only briefly each day would never delete anything.
             graceEndMillis = nowMillis + GRACE_MILLIS;
@@ -78,21 +78,21 @@ public record Maintain() implements TopicOperation.Removal<Integer> {
         return graceEndMillis;
     }
 
-    private static int reviewDuePartitions(TopicState state, Retention retention) {
+    private static int checkDuePartitions(TopicState state, Retention retention) {
         int segmentsBefore = state.totals().segments();
         int deleted = 0;
-        for (int reviewed = 0; reviewed + deleted < STEPS_MAX; reviewed++) {
-            Optional<Key> due = state.reviews().takeDue();
+        for (int checked = 0; checked + deleted < STEPS_MAX; checked++) {
+            Optional<Key> due = state.maintenanceSchedule().takeDue();
             if (due.isEmpty()) {
                 break;
             }
-            review(state, due.get(), retention);
+            check(state, due.get(), retention);
             deleted = Math.max(0, segmentsBefore - state.totals().segments());
         }
         return deleted;
     }
 
-    private static void review(TopicState state, Key partition, Retention retention) {
+    private static void check(TopicState state, Key partition, Retention retention) {
         Optional<Topic> topic = state.topics().find(partition.firstNumber());
         if (topic.isEmpty()) {
             state.topics().purge(partition);
@@ -100,6 +100,6 @@ public record Maintain() implements TopicOperation.Removal<Integer> {
         }
         PartitionLog log = state.log(topic.get(), (int) partition.afterNumber().firstNumber());
         retention.apply(log);
-        state.extensions().forEach(extension -> extension.onReviewed(state, log));
+        state.extensions().forEach(extension -> extension.onChecked(state, log));
     }
 }

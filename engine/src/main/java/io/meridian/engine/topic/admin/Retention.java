@@ -23,7 +23,7 @@ record Retention(long nowMillis, long graceEndMillis) {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Deletes what is due, and schedules the review at which the next segment will be. */
+    /** Deletes what is due, and schedules the check at which the next segment will be. */
     void apply(PartitionLog log) {
         TopicConfig config = log.topic().config();
         Partition partition = log.partition();
@@ -37,7 +37,7 @@ record Retention(long nowMillis, long graceEndMillis) {
             remainingBytes -= oldest.length();
             long expiry = expiryOf(config, oldest, next == null ? partition.appendMillis() : next.createdMillis());
             if (oldest.endOffset() > startOffset && !config.isEnoughToRetain(remainingBytes) && expiry >= nowMillis) {
-                log.reviewBy(expiry);
+                log.checkBy(expiry);
                 break;
             }
             startOffset = Math.max(startOffset, oldest.endOffset());

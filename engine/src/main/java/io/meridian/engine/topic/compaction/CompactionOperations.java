@@ -30,15 +30,15 @@ public final class CompactionOperations {
     public record IsCompactionDue() implements TopicOperation.Read<Boolean> {
         @Override
         public Boolean run(TopicState state) {
-            return new Runs(state).isAnyDue();
+            return new CompactionRuns(state).isAnyDue();
         }
     }
 
     /** Starts a run on the next due partition. It ends the run of an earlier leader, and discards what that staged. */
-    public record BeginCompaction() implements TopicOperation.Removal<Optional<Job>> {
+    public record BeginCompaction() implements TopicOperation.Removal<Optional<CompactionJob>> {
         @Override
-        public Optional<Job> run(TopicState state) {
-            return new Runs(state).begin();
+        public Optional<CompactionJob> run(TopicState state) {
+            return new CompactionRuns(state).begin();
         }
     }
 
@@ -46,7 +46,7 @@ public final class CompactionOperations {
     public record StageBatches(long token, List<Bytes> batches) implements TopicOperation.Write<Long> {
         @Override
         public Long run(TopicState state) {
-            Runs runs = new Runs(state);
+            CompactionRuns runs = new CompactionRuns(state);
             var _ = runs.require(token);
             long baseOffset = BatchHeader.of(batches.getFirst()).baseOffset();
             Segment staged = runs.staged()
@@ -67,10 +67,11 @@ public final class CompactionOperations {
      * Replaces the segments from an offset up to the pass's next one with the staged segment. It must end where they
      * do, so that a consumer at any offset finds a batch. Returns the bytes that this frees.
      */
-    public record SwapSegments(long token, long baseOffset, Pass pass) implements TopicOperation.Removal<Long> {
+    public record SwapSegments(long token, long baseOffset, CompactionPass pass)
+            implements TopicOperation.Removal<Long> {
         @Override
         public Long run(TopicState state) {
-            Runs runs = new Runs(state);
+            CompactionRuns runs = new CompactionRuns(state);
             PartitionLog log = runs.require(token);
             runs.save(log, pass);
             long endOffset = pass.nextOffset();
@@ -111,10 +112,10 @@ public final class CompactionOperations {
     }
 
     /** Ends a run, and with it the pass if that has reached its end. Returns whether any partition is due. */
-    public record EndCompaction(long token, Pass pass) implements TopicOperation.Removal<Boolean> {
+    public record EndCompaction(long token, CompactionPass pass) implements TopicOperation.Removal<Boolean> {
         @Override
         public Boolean run(TopicState state) {
-            Runs runs = new Runs(state);
+            CompactionRuns runs = new CompactionRuns(state);
             PartitionLog log = runs.require(token);
             runs.save(log, pass);
             if (pass.nextOffset() >= pass.untilOffset()) {
@@ -129,14 +130,14 @@ public final class CompactionOperations {
     public record AbandonCompaction(long token) implements TopicOperation.Removal<Boolean> {
         @Override
         public Boolean run(TopicState state) {
-            Runs runs = new Runs(state);
+            CompactionRuns runs = new CompactionRuns(state);
             runs.find(token).ifPresent(run -> {
                 runs.end();
                 state.tables().remove(CompactionTables.DUE, run.key());
                 state.topics()
                         .find(run.topic())
                         .ifPresent(
-                                topic -> state.log(topic, run.partition()).reviewBy(state.nowMillis() + RETRY_MILLIS));
+                                topic -> state.log(topic, run.partition()).checkBy(state.nowMillis() + RETRY_MILLIS));
             });
             return runs.isAnyDue();
         }

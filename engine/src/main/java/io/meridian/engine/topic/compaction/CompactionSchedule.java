@@ -22,15 +22,15 @@ public final class CompactionSchedule implements TopicExtension {
     private static final long REMINDER_MILLIS_MAX = 60_000;
 
     @Override
-    public void onReviewed(TopicState state, PartitionLog log) {
+    public void onChecked(TopicState state, PartitionLog log) {
         TopicConfig.Compaction config = log.topic().config().compaction().orElse(null);
         if (config == null) {
             onPurged(state, log.key());
             return;
         }
         Tables tables = state.tables();
-        Progress progress = tables.find(CompactionTables.PROGRESS, log.key())
-                .orElse(Progress.NONE)
+        CompactionProgress progress = tables.find(CompactionTables.PROGRESS, log.key())
+                .orElse(CompactionProgress.NONE)
                 .notAfter(state.nowMillis());
         tables.put(CompactionTables.PROGRESS, log.key(), progress);
         sealIfOverdue(state, log, config);
@@ -46,16 +46,17 @@ public final class CompactionSchedule implements TopicExtension {
         }
         long deadline = deadlineOf(state, config, active.createdMillis());
         if (deadline > state.nowMillis()) {
-            log.reviewBy(deadline);
+            log.checkBy(deadline);
         } else if (log.maySeal(active)) {
             log.seal();
         } else {
-            log.reviewBy(state.nowMillis() + REMINDER_MILLIS_MAX);
+            log.checkBy(state.nowMillis() + REMINDER_MILLIS_MAX);
         }
     }
 
-    /** If the partition is not due, this schedules the review at which it may be. */
-    private static boolean isDue(TopicState state, PartitionLog log, TopicConfig.Compaction config, Progress progress) {
+    /** If the partition is not due, this schedules the check at which it may be. */
+    private static boolean isDue(
+            TopicState state, PartitionLog log, TopicConfig.Compaction config, CompactionProgress progress) {
         long nowMillis = state.nowMillis();
         DirtyRange dirty = DirtyRange.of(state, log, progress.cleanOffset(), config.lagMillisMin());
         long dirtyMillis = DirtyRange.NEVER;
@@ -72,7 +73,7 @@ public final class CompactionSchedule implements TopicExtension {
         if (progress.pass().isPresent() || dueMillis <= nowMillis) {
             return true;
         }
-        log.reviewBy(Math.min(dueMillis, dirty.growsMillis()));
+        log.checkBy(Math.min(dueMillis, dirty.growsMillis()));
         return false;
     }
 
@@ -106,7 +107,7 @@ public final class CompactionSchedule implements TopicExtension {
         } else {
             state.tables().remove(CompactionTables.PENDING_SHORTAGE, Key.ROOT);
             state.tables().put(CompactionTables.SHORTAGE, Key.ROOT, state.nowMillis());
-            state.reviews().addAll(Key.ROOT);
+            state.maintenanceSchedule().addAll(Key.ROOT);
         }
     }
 
@@ -114,7 +115,7 @@ public final class CompactionSchedule implements TopicExtension {
     public void onPurged(TopicState state, Key partition) {
         if (state.tables().remove(CompactionTables.PROGRESS, partition)) {
             state.tables().remove(CompactionTables.DUE, partition);
-            new Runs(state).cancelIn(partition);
+            new CompactionRuns(state).cancelIn(partition);
         }
     }
 

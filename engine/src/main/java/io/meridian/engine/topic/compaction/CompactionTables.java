@@ -8,13 +8,13 @@ import io.meridian.engine.topic.TopicState;
 /** The tables of compaction. The staged segment is the row {@link TopicState#STAGED_SEGMENT}. */
 final class CompactionTables {
     /** By topic number and partition, for each compacted partition that has had records. */
-    static final Table<Progress> PROGRESS = Table.of(170, Progress.class);
+    static final Table<CompactionProgress> PROGRESS = Table.of(170, CompactionProgress.class);
 
     /** The partitions that are due or being compacted, by topic number and partition: since when. */
     static final Table<Long> DUE = Table.of(171, Long.class);
 
     /** Has one row, while a partition is being compacted. */
-    static final Table<Runs.Run> RUN = Table.of(172, Runs.Run.class);
+    static final Table<CompactionRuns.Run> RUN = Table.of(172, CompactionRuns.Run.class);
 
     /** Has one row: the key of the partition of the latest run. The due partitions take turns from there. */
     static final Table<Bytes> TURN = Table.of(173, Bytes.class);

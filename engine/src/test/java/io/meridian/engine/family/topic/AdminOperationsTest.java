@@ -12,7 +12,7 @@ import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
 import io.meridian.engine.topic.admin.AdminOperations.GrowTopic;
 import io.meridian.engine.topic.admin.AdminOperations.ReadOverviews;
 import io.meridian.engine.topic.admin.AdminOperations.ReadSettings;
-import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
@@ -25,11 +25,11 @@ class AdminOperationsTest {
     private final TestTopics topics = new TestTopics();
 
     private static CreateTopic create(String name, int partitions, boolean isDryRun) {
-        return new CreateTopic(name, partitions, TopicConfig.DEFAULT, TopicSettings.NONE, isDryRun);
+        return new CreateTopic(name, partitions, TopicConfig.DEFAULT, ConfigOverrides.NONE, isDryRun);
     }
 
-    private static TopicSettings settings(String value) {
-        return new TopicSettings(List.of(new TopicSettings.Entry("flush.ms", value)));
+    private static ConfigOverrides settings(String value) {
+        return new ConfigOverrides(List.of(new ConfigOverrides.Entry("flush.ms", value)));
     }
 
     private void assertRefused(TopicOperation<?> operation, TopicError error) {
@@ -59,9 +59,9 @@ class AdminOperationsTest {
     void settingsChangeOnlyFromTheExpectedOnes() {
         var _ = topics.create("a", 1);
 
-        assertThat(topics.run(new ConfigureTopic("a", TopicSettings.NONE, settings("1"), TopicConfig.DEFAULT)))
+        assertThat(topics.run(new ConfigureTopic("a", ConfigOverrides.NONE, settings("1"), TopicConfig.DEFAULT)))
                 .isEmpty();
-        assertThat(topics.run(new ConfigureTopic("a", TopicSettings.NONE, settings("2"), TopicConfig.DEFAULT)))
+        assertThat(topics.run(new ConfigureTopic("a", ConfigOverrides.NONE, settings("2"), TopicConfig.DEFAULT)))
                 .contains(settings("1"));
         assertThat(topics.run(new ReadSettings(ReadTopics.ALL)).getFirst().settings())
                 .isEqualTo(settings("1"));

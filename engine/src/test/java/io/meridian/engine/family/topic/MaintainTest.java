@@ -17,8 +17,8 @@ import io.meridian.engine.topic.admin.AdminOperations.ConfigureTopic;
 import io.meridian.engine.topic.admin.AdminOperations.CreateTopic;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.admin.Maintain;
-import io.meridian.engine.topic.admin.TopicSettings;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicLimits;
@@ -52,7 +52,7 @@ class MaintainTest {
     }
 
     private void create(int partitions, TopicConfig config) {
-        var _ = topics.run(new CreateTopic("t", partitions, config, TopicSettings.NONE, false));
+        var _ = topics.run(new CreateTopic("t", partitions, config, ConfigOverrides.NONE, false));
     }
 
     private void append(int partition, int batches) {
@@ -135,7 +135,7 @@ class MaintainTest {
         assertThat(pass(DAY)).containsOnly(0);
 
         var _ = topics.run(
-                new ConfigureTopic("t", TopicSettings.NONE, TopicSettings.NONE, config(HOUR, UNLIMITED, DAY)));
+                new ConfigureTopic("t", ConfigOverrides.NONE, ConfigOverrides.NONE, config(HOUR, UNLIMITED, DAY)));
 
         assertThat(pass(0)).hasSizeGreaterThan(2);
         assertThat(topics.state().totals().segments()).isZero();
@@ -181,7 +181,7 @@ class MaintainTest {
         assertThat(pass(SECOND)).contains(1);
         long rows = topics.redis.state().size();
 
-        TopicSettings settings = new TopicSettings(List.of(new TopicSettings.Entry("segment.ms", "1")));
+        ConfigOverrides settings = new ConfigOverrides(List.of(new ConfigOverrides.Entry("segment.ms", "1")));
         var _ = topics.run(new CreateTopic("t", 3, config(DAY, UNLIMITED, AT_ONCE), settings, false));
         append(0, 400);
         append(2, 300);
@@ -227,7 +227,7 @@ class MaintainTest {
         topics.redis.precedeWrites(new Section.Budget(0), new Section.Overdrawn(0));
 
         for (TopicOperation<?> relief : List.of(
-                new ConfigureTopic("t", TopicSettings.NONE, TopicSettings.NONE, config(1, UNLIMITED, DAY)),
+                new ConfigureTopic("t", ConfigOverrides.NONE, ConfigOverrides.NONE, config(1, UNLIMITED, DAY)),
                 new Maintain(),
                 new DeleteRecords("t", 0, 1),
                 new DeleteTopic(Topic.Ref.of("t")))) {
