@@ -2,11 +2,8 @@
 package io.meridian.bench.queue;
 
 import io.meridian.bench.docs.Heading;
-import io.meridian.bench.docs.MarkedSection;
-import io.meridian.bench.machine.MeasuringOptions;
-import io.meridian.bench.machine.NoisyMachineException;
-import io.meridian.bench.machine.QuietRule;
-import io.meridian.bench.system.Folders;
+import io.meridian.bench.table.Results;
+import io.meridian.bench.table.TableRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +11,6 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,8 +27,7 @@ import picocli.CommandLine.Spec;
             "Measures the queue beside BullMQ on Redis: messages accepted and delivered per second, latency, timers, "
                     + "workflow steps, a million delayed messages, and a change of leader. Needs Node.js, and takes "
                     + "about 9 minutes.",
-            "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
-                    + "disturbed the measurement."
+            TableRun.EXIT_STATUS_HELP
         })
 public final class QueueCommand implements Callable<Integer> {
     private static final int MESSAGES_MIN = 500;
@@ -91,14 +86,8 @@ public final class QueueCommand implements Callable<Integer> {
                     "Time after which a system's warm-up is not repeated, even if its JIT compilers are busy. Default: 90.")
     private int warmUpSeconds;
 
-    @Option(
-            names = "--markdown",
-            paramLabel = "FILE",
-            description = "Also write the table to a file, between its \"queue\" markers if it exists.")
-    private @Nullable Path markdown;
-
     @Mixin
-    private MeasuringOptions measuring;
+    private TableRun table;
 
     public QueueCommand() {
         this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target/queue"));
@@ -114,30 +103,7 @@ public final class QueueCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOptions();
-        QuietRule quiet = measuring.quiet();
-        try {
-            quiet.await();
-        } catch (NoisyMachineException e) {
-            progress("meridian bench: " + e.getMessage());
-            return NoisyMachineException.STATUS;
-        }
-        Folders.delete(folder);
-        Results results = new Results(quiet, this::progress);
-        String table = measure(results);
-        spec.commandLine().getOut().println(table);
-        spec.commandLine().getOut().flush();
-        boolean isRejected = results.isDisturbed() && !quiet.isForced();
-        if (markdown != null && !isRejected) {
-            MarkedSection.write(markdown, "queue", table);
-        }
-        if (results.hasFailures()) {
-            progress("meridian bench: the servers' logs are in " + folder);
-            return 1;
-        }
-        if (measuring.javaOpts().isEmpty()) {
-            Folders.delete(folder);
-        }
-        return isRejected ? NoisyMachineException.STATUS : results.isMissed() ? 1 : 0;
+        return table.run(folder, Column.TABLE, this::measure);
     }
 
     private void checkOptions() {
@@ -159,12 +125,11 @@ public final class QueueCommand implements Callable<Integer> {
         }
     }
 
-    /** Runs the trials up to the first failure, and returns the table. */
     private String measure(Results results) throws InterruptedException {
         Setup setup = new Setup(
                 root,
                 folder,
-                measuring.javaOpts(),
+                table.javaOpts(),
                 messages,
                 delayed,
                 Duration.ofSeconds(seconds),
@@ -176,12 +141,6 @@ public final class QueueCommand implements Callable<Integer> {
         } catch (IOException | RuntimeException e) {
             results.fail(e);
         }
-        results.announce("done");
-        return results.table(Heading.of(spec, setup.launcher()) + stages.versions());
-    }
-
-    private void progress(String line) {
-        spec.commandLine().getErr().println(line);
-        spec.commandLine().getErr().flush();
+        return Heading.of(spec, setup.launcher()) + stages.versions();
     }
 }

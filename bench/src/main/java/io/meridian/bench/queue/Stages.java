@@ -3,6 +3,7 @@ package io.meridian.bench.queue;
 
 import io.meridian.bench.machine.Compilers;
 import io.meridian.bench.system.MeridianRegion;
+import io.meridian.bench.table.Results;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ package io.meridian.bench.topics;
 import io.meridian.bench.machine.Compilers;
 import io.meridian.bench.system.KafkaCluster;
 import io.meridian.bench.system.MeridianRegion;
+import io.meridian.bench.table.Results;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,8 @@
 package io.meridian.bench.topics;
 
 import io.meridian.bench.docs.Heading;
-import io.meridian.bench.docs.MarkedSection;
-import io.meridian.bench.machine.MeasuringOptions;
-import io.meridian.bench.machine.NoisyMachineException;
-import io.meridian.bench.machine.QuietRule;
-import io.meridian.bench.system.Folders;
+import io.meridian.bench.table.Results;
+import io.meridian.bench.table.TableRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,8 +26,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures Kafka topics beside three Kafka brokers: records produced and consumed per second, latency, Redis "
                     + "reads meanwhile, and heap use.",
-            "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
-                    + "disturbed the measurement."
+            TableRun.EXIT_STATUS_HELP
         })
 public final class TopicsCommand implements Callable<Integer> {
     private static final int RECORDS_MIN = 1_000;
@@ -95,14 +91,8 @@ public final class TopicsCommand implements Callable<Integer> {
             description = "The jars of Kafka's broker. Default: those from 'build/fetch kafka'.")
     private @Nullable Path kafkaLibs;
 
-    @Option(
-            names = "--markdown",
-            paramLabel = "FILE",
-            description = "Also write the table to a file, between its \"topics\" markers if it exists.")
-    private @Nullable Path markdown;
-
     @Mixin
-    private MeasuringOptions measuring;
+    private TableRun table;
 
     public TopicsCommand() {
         this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target/topics"));
@@ -118,30 +108,7 @@ public final class TopicsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOptions();
-        QuietRule quiet = measuring.quiet();
-        try {
-            quiet.await();
-        } catch (NoisyMachineException e) {
-            progress("meridian bench: " + e.getMessage());
-            return NoisyMachineException.STATUS;
-        }
-        Folders.delete(folder);
-        Results results = new Results(quiet, this::progress);
-        String table = measure(results);
-        spec.commandLine().getOut().println(table);
-        spec.commandLine().getOut().flush();
-        boolean isRejected = results.isDisturbed() && !quiet.isForced();
-        if (markdown != null && !isRejected) {
-            MarkedSection.write(markdown, "topics", table);
-        }
-        if (results.hasFailures()) {
-            progress("meridian bench: the servers' logs are in " + folder);
-            return 1;
-        }
-        if (measuring.javaOpts().isEmpty()) {
-            Folders.delete(folder);
-        }
-        return isRejected ? NoisyMachineException.STATUS : results.isMissed() ? 1 : 0;
+        return table.run(folder, Column.TABLE, this::measure);
     }
 
     private void checkOptions() {
@@ -156,13 +123,12 @@ public final class TopicsCommand implements Callable<Integer> {
         }
     }
 
-    /** Runs the trials up to the first failure, and returns the table. */
     private String measure(Results results) throws InterruptedException {
         Setup setup = new Setup(
                 root.resolve("server/target/meridian/bin/meridian"),
                 kafkaLibs == null ? root.resolve("target/kafka-4/libs") : kafkaLibs,
                 folder,
-                measuring.javaOpts(),
+                table.javaOpts(),
                 records,
                 batchBytes,
                 heapMebibytes,
@@ -175,12 +141,6 @@ public final class TopicsCommand implements Callable<Integer> {
         } catch (IOException | RuntimeException e) {
             results.fail(e);
         }
-        results.announce("done");
-        return results.table(Heading.of(spec, setup.launcher()));
-    }
-
-    private void progress(String line) {
-        spec.commandLine().getErr().println(line);
-        spec.commandLine().getErr().flush();
+        return Heading.of(spec, setup.launcher());
     }
 }

@@ -32,7 +32,7 @@ class QueueCommandTest {
                 .doesNotContain("**Failed**")
                 .contains("<!-- queue: begin -->", "The peer is BullMQ")
                 .containsSubsequence(Stream.of(Figure.values())
-                        .map(figure -> "| " + figure.title + " |")
+                        .map(figure -> "| " + figure.title() + " |")
                         .toList())
                 .containsPattern("\\| delivered, end to end( \\| [0-9,.]+ /s){4} \\| [0-9.]+ × \\| ≥ 1 × \\|")
                 .contains("| leader killed: lost |  |  | 0 |  |  | ≤ 0 | met");

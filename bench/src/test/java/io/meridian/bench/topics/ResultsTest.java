@@ -4,12 +4,14 @@ package io.meridian.bench.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.bench.machine.QuietRule;
+import io.meridian.bench.table.Results;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ResultsTest {
-    private final Results results = new Results(new QuietRule(Double.MAX_VALUE, Duration.ZERO, true), _ -> {});
+    private final Results results =
+            new Results(Column.TABLE, new QuietRule(Double.MAX_VALUE, Duration.ZERO, true), _ -> {});
 
     @Test
     void produceHasATargetAgainstEachSettingOfKafka() throws Exception {

@@ -34,7 +34,7 @@ class TopicsCommandTest {
                 .contains("<!-- topics: begin -->")
                 .containsSubsequence(Stream.of(Figure.values())
                         .filter(figure -> figure != Figure.LARGE_HEAP && figure != Figure.LARGE_GROWTH)
-                        .map(figure -> "| " + figure.title + " |")
+                        .map(figure -> "| " + figure.title() + " |")
                         .toList())
                 .containsPattern("\\| produce( \\| [0-9,.]+ /s){3}( \\| [0-9.]+ ×){2} \\|");
         assertThat(status).isIn(0, 1);

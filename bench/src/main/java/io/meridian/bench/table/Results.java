@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.bench.topics;
+package io.meridian.bench.table;
 
 import io.meridian.bench.docs.Numbers;
 import io.meridian.bench.docs.Samples;
@@ -8,57 +8,63 @@ import io.meridian.bench.machine.QuietRule;
 import io.meridian.bench.machine.Reading;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Collects the samples and failures of a run, and makes its table. Not thread-safe. */
-final class Results {
+public final class Results {
+    private static final Comparator<TableRow> ROW_ORDER = Comparator.comparingInt(TableRow::ordinal);
+
+    private final List<TableColumn> columns;
     private final QuietRule quiet;
     private final Consumer<String> progress;
     private final long startedNanos = System.nanoTime();
-    private final Map<Figure, Map<Column, Samples>> samples = new EnumMap<>(Figure.class);
-    private final Set<Figure> disturbed = EnumSet.noneOf(Figure.class);
+    private final Map<TableRow, Map<TableColumn, Samples>> samples = new TreeMap<>(ROW_ORDER);
+    private final Set<TableRow> disturbed = new HashSet<>();
     private final List<String> failures = new ArrayList<>();
 
-    /** A measurement, which throws if a record is wrong or missing. */
-    interface Trial {
-        Map<Figure, Double> run() throws IOException, InterruptedException;
+    /** A measurement, which throws if a message or a record is wrong or missing. */
+    public interface Trial {
+        Map<? extends TableRow, Double> run() throws IOException, InterruptedException;
     }
 
-    Results(QuietRule quiet, Consumer<String> progress) {
+    public Results(List<TableColumn> columns, QuietRule quiet, Consumer<String> progress) {
+        this.columns = columns;
         this.quiet = quiet;
         this.progress = progress;
     }
 
-    void announce(String step) {
+    public void announce(String step) {
         progress.accept(String.format(Locale.ROOT, "%4.0f s  %s", Samples.millisSince(startedNanos) / 1e3, step));
     }
 
-    void measure(Column column, Trial trial) throws IOException, InterruptedException {
+    public void measure(TableColumn column, Trial trial) throws IOException, InterruptedException {
         Reading before = Machine.read(List.of());
-        Map<Figure, Double> figures = new EnumMap<>(trial.run());
+        Map<TableRow, Double> figures = new TreeMap<>(ROW_ORDER);
+        figures.putAll(trial.run());
         if (!quiet.accepts(before.until(Machine.read(List.of())))) {
             disturbed.addAll(figures.keySet());
         }
         figures.forEach((figure, value) -> {
-            samples.computeIfAbsent(figure, _ -> new EnumMap<>(Column.class))
+            samples.computeIfAbsent(figure, _ -> new HashMap<>())
                     .computeIfAbsent(column, _ -> new Samples())
                     .add(value);
-            announce(column + ": " + figure.title + ": " + text(value, figure.unit));
+            announce(column + ": " + figure.title() + ": " + text(value, figure.unit()));
         });
     }
 
-    void fail(Exception cause) {
+    public void fail(Exception cause) {
         String why = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
         announce("failed: " + why);
         failures.add(why.lines().findFirst().orElse(""));
@@ -72,56 +78,52 @@ final class Results {
         return !disturbed.isEmpty();
     }
 
-    boolean isMissed() {
+    public boolean isMissed() {
         return samples.keySet().stream()
-                .anyMatch(figure -> figure.goals.stream()
+                .anyMatch(figure -> figure.goals().stream()
                         .anyMatch(goal -> !isMet(figure, goal).orElse(true)));
     }
 
-    private Optional<Double> median(Figure figure, Column column) {
+    /** The median, or a ratio of medians. Empty if a system that it needs was left out. */
+    private Optional<Double> valueOf(TableRow figure, TableColumn column) {
+        if (column instanceof Ratio ratio) {
+            return valueOf(figure, ratio.peer())
+                    .filter(theirs -> theirs > 0)
+                    .flatMap(theirs -> valueOf(figure, ratio.own()).map(own -> own / theirs));
+        }
         return Optional.ofNullable(samples.getOrDefault(figure, Map.of()).get(column))
                 .map(Samples::median);
     }
 
-    private Optional<Double> ratio(Figure figure, Column peer) {
-        return median(figure, peer)
-                .filter(theirs -> theirs > 0)
-                .flatMap(theirs -> median(figure, Column.MERIDIAN).map(own -> own / theirs));
-    }
-
-    /** Empty if a system that the goal needs was left out. */
-    private Optional<Boolean> isMet(Figure figure, Figure.Goal goal) {
-        Column peer = goal.peer();
-        return (peer == null ? median(figure, Column.MERIDIAN) : ratio(figure, peer))
-                .map(value -> goal.relation().holds(value, goal.limit()));
+    private Optional<Boolean> isMet(TableRow figure, Goal goal) {
+        return valueOf(figure, goal.column()).map(value -> goal.relation().holds(value, goal.limit()));
     }
 
     /** The table in Markdown. */
-    String table(String heading) {
+    public String table(String heading) {
         StringBuilder text = new StringBuilder(
                 isDisturbed()
                         ? "**Not valid as a measurement**: other processes used the machine during the marked rows. "
                         : "");
         text.append(heading)
                 .append("\n\n| figure | ")
-                .append(Stream.of(Column.values()).map(column -> column.title).collect(Collectors.joining(" | ")))
-                .append(" | ÷ synced | ÷ default | target | verdict |\n|---|---:|---:|---:|---:|---:|---|---|\n");
+                .append(columns.stream().map(TableColumn::title).collect(Collectors.joining(" | ")))
+                .append(" | target | verdict |\n|---|")
+                .append("---:|".repeat(columns.size()))
+                .append("---|---|\n");
         samples.keySet().forEach(figure -> text.append(line(figure)).append('\n'));
         failures.forEach(
                 failure -> text.append("\n**Failed**: ").append(failure).append('\n'));
         return text.toString();
     }
 
-    private String line(Figure figure) {
-        List<String> cells = new ArrayList<>(List.of(figure.title));
-        for (Column column : Column.values()) {
-            cells.add(median(figure, column)
-                    .map(value -> text(value, figure.unit))
-                    .orElse(""));
-        }
-        for (Column peer : List.of(Column.KAFKA_SYNCED, Column.KAFKA_DEFAULT)) {
-            cells.add(ratio(figure, peer)
-                    .map(ratio -> String.format(Locale.ROOT, "%.2f ×", ratio))
+    private String line(TableRow figure) {
+        List<String> cells = new ArrayList<>(List.of(figure.title()));
+        for (TableColumn column : columns) {
+            cells.add(valueOf(figure, column)
+                    .map(value -> column instanceof Ratio
+                            ? String.format(Locale.ROOT, "%.2f ×", value)
+                            : text(value, figure.unit()))
                     .orElse(""));
         }
         cells.add(ofEachGoal(figure, goal -> Optional.of(target(figure, goal))));
@@ -130,16 +132,18 @@ final class Results {
         return "| " + String.join(" | ", cells) + " |";
     }
 
-    private static String ofEachGoal(Figure figure, Function<Figure.Goal, Optional<String>> text) {
-        return figure.goals.stream().flatMap(goal -> text.apply(goal).stream()).collect(Collectors.joining(", "));
+    private static String ofEachGoal(TableRow figure, Function<Goal, Optional<String>> text) {
+        return figure.goals().stream()
+                .flatMap(goal -> text.apply(goal).stream())
+                .collect(Collectors.joining(", "));
     }
 
-    private static String target(Figure figure, Figure.Goal goal) {
-        String unit = goal.peer() == null ? figure.unit : goal.peer() == Column.KAFKA_SYNCED ? "× synced" : "× default";
+    private static String target(TableRow figure, Goal goal) {
+        String unit = goal.column() instanceof Ratio ratio ? ratio.unit() : figure.unit();
         return goal.relation().sign() + " " + text(goal.limit(), unit);
     }
 
     private static String text(double value, String unit) {
-        return Numbers.format(value) + " " + unit;
+        return (Numbers.format(value) + " " + unit).strip();
     }
 }

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.table;
+
+import io.meridian.bench.docs.MarkedSection;
+import io.meridian.bench.machine.MeasuringOptions;
+import io.meridian.bench.machine.NoisyMachineException;
+import io.meridian.bench.machine.QuietRule;
+import io.meridian.bench.system.Folders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that such benchmarks share, and their steps from the wait for a quiet machine to the exit status. */
+public final class TableRun {
+    public static final String EXIT_STATUS_HELP =
+            "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
+                    + "disturbed the measurement.";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--markdown",
+            paramLabel = "FILE",
+            description = "Also write the table to a file, between this command's markers if it exists.")
+    private @Nullable Path markdown;
+
+    @Mixin
+    private MeasuringOptions measuring;
+
+    /** The trials of a benchmark. */
+    public interface Trials {
+        /** Runs them up to the first failure, and returns the table's heading. */
+        String measure(Results results) throws InterruptedException;
+    }
+
+    // picocli injects the fields.
+    @SuppressWarnings("NullAway.Init")
+    public TableRun() {}
+
+    /** The extra JVM options for the nodes; empty if there are none. */
+    public String javaOpts() {
+        return measuring.javaOpts();
+    }
+
+    /**
+     * Runs the trials, prints their table, and returns the exit status.
+     *
+     * @param folder has the servers' files. It is kept after a failure, and for a profiler's recordings
+     */
+    public int run(Path folder, List<TableColumn> columns, Trials trials) throws IOException, InterruptedException {
+        QuietRule quiet = measuring.quiet();
+        try {
+            quiet.await();
+        } catch (NoisyMachineException e) {
+            progress("meridian bench: " + e.getMessage());
+            return NoisyMachineException.STATUS;
+        }
+        Folders.delete(folder);
+        Results results = new Results(columns, quiet, this::progress);
+        String heading = trials.measure(results);
+        results.announce("done");
+        String table = results.table(heading);
+        spec.commandLine().getOut().println(table);
+        spec.commandLine().getOut().flush();
+        boolean isRejected = results.isDisturbed() && !quiet.isForced();
+        if (markdown != null && !isRejected) {
+            MarkedSection.write(markdown, spec.name(), table);
+        }
+        if (results.hasFailures()) {
+            progress("meridian bench: the servers' logs are in " + folder);
+            return 1;
+        }
+        if (javaOpts().isEmpty()) {
+            Folders.delete(folder);
+        }
+        return isRejected ? NoisyMachineException.STATUS : results.isMissed() ? 1 : 0;
+    }
+
+    private void progress(String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
+    }
+}
