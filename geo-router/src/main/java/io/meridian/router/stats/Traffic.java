@@ -48,7 +48,8 @@ public final class Traffic {
                 switch (command) {
                     case Command.Read _ -> readCommands;
                     case Command.Write _ -> writeCommands;
-                    case Command.Local _ -> otherCommands;
+                    // An internal local command stands for the unmetered reads of a request.
+                    case Command.Local local -> local.spec().has(Flag.FROM_NODES) ? readCommands : otherCommands;
                 },
                 1);
         Spec spec = command.spec();

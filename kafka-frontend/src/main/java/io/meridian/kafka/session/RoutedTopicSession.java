@@ -30,9 +30,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** A {@link TopicSession} whose operations are internal commands of a router session. */
 public final class RoutedTopicSession implements TopicSession {
-    /** A query that does nothing but count. */
-    private static final ReadBounds NOTHING = new ReadBounds(List.of());
-
     /** Longer than an election. After it, a linearizable read would only make the client wait for its timeout. */
     private static final long CUT_OFF_MILLIS = 5_000;
 
@@ -169,7 +166,10 @@ public final class RoutedTopicSession implements TopicSession {
     @Override
     public void countRequest() {
         if (!isCounted) {
-            var _ = runCounted(NOTHING, Consistency.SESSION);
+            if (execute(TopicCommands.countLine(), Consistency.SESSION).join() instanceof Reply.Failure refusal) {
+                throw new CommandException(refusal);
+            }
+            isCounted = true;
         }
     }
 

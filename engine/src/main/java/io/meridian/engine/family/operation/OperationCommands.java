@@ -39,6 +39,7 @@ public record OperationCommands(String subject) {
     private static final Flag[] INTERNAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS};
     private static final Flag[] REMOVAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS, REMOVES};
     private static final Flag[] POLLING = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS, UNMETERED};
+    private static final Flag[] COUNTING = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS};
 
     /** The last word of a subcommand. */
     public enum Kind {
@@ -47,7 +48,9 @@ public record OperationCommands(String subject) {
         POLL,
         WRITE,
         /** A write that is accepted on a full disk. */
-        REMOVE
+        REMOVE,
+        /** Does nothing but count as a read, on the client's node. */
+        COUNT
     }
 
     public List<Command> declare(
@@ -64,6 +67,16 @@ public record OperationCommands(String subject) {
     public Command declarePoll(int arity, Command.Parser<Command.Query> read) {
         return MERIDIAN.read(nameOf(Kind.POLL), arity, NONE, SINCE, read, POLLING)
                 .atLevel(FeatureLevels.LEVEL_3);
+    }
+
+    /** Declares {@link Kind#COUNT}, for a request that has found something with unmetered reads. */
+    public Command declareCount() {
+        return MERIDIAN.local(nameOf(Kind.COUNT), 2, SINCE, _ -> _ -> Reply.OK, COUNTING)
+                .atLevel(FeatureLevels.LEVEL_3);
+    }
+
+    public Args countLine() {
+        return Args.of(List.of(Bytes.of("MERIDIAN"), Bytes.of(subject + "-" + Kind.COUNT)));
     }
 
     private String nameOf(Kind kind) {

@@ -27,7 +27,7 @@ public final class TopicCommands {
 
     public static final List<Command> ALL = Stream.concat(
                     COMMANDS.declare(5, TopicCommands::read, TopicCommands::write).stream(),
-                    Stream.of(COMMANDS.declarePoll(5, TopicCommands::read)))
+                    Stream.of(COMMANDS.declarePoll(5, TopicCommands::read), COMMANDS.declareCount()))
             .toList();
 
     private TopicCommands() {}
@@ -47,6 +47,11 @@ public final class TopicCommands {
     /** Like {@link #lineOf}, but the query counts as no command, as if it were a {@link TopicOperation.Poll}. */
     public static Args unmeteredLineOf(TopicOperation.Read<?> query, TopicLimits limits) {
         return COMMANDS.lineOf(Kind.POLL, query, LIMITS.encode(limits));
+    }
+
+    /** Builds the command that counts as one read, and never leaves the client's node. */
+    public static Args countLine() {
+        return COMMANDS.countLine();
     }
 
     /** Decodes the reply to {@link #lineOf}; throws CommandException for an error. */
