@@ -12,9 +12,13 @@ import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.fetch.BatchFetcher;
+import io.meridian.kafka.fetch.FetchOptions;
+import io.meridian.kafka.fetch.FetchPosition;
 import io.meridian.kafka.wire.RequestCounts;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.server.testing.Await;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +96,36 @@ class HandlersIT {
                         var _ = inSession(other -> other.write(appendTo(topic)));
                         assertThat(watch.await(60_000)).isTrue();
                     }
+                    return true;
+                })
+                .join();
+    }
+
+    @Test
+    void aRepeatedFetchWaitsAfterASingleQuery() {
+        AtomicInteger queries = new AtomicInteger();
+        List<FetchPosition> start = List.of(FetchPosition.of(topic, 0, 0));
+        inSession(session -> {
+                    var _ = session.write(new EnsureTopic(topic, 1));
+                    TopicSession counting = (TopicSession) Proxy.newProxyInstance(
+                            getClass().getClassLoader(), new Class<?>[] {TopicSession.class}, (_, method, args) -> {
+                                if (method.getName().startsWith("read")) {
+                                    queries.incrementAndGet();
+                                }
+                                return method.invoke(session, args);
+                            });
+                    BatchFetcher fetcher = new BatchFetcher(counting, bytes -> bytes);
+                    // The first fetch must reach its wait, which a slow machine may not do in a short time.
+                    for (int waitMillis = 20; session.lastWatched().isEmpty(); waitMillis *= 2) {
+                        var _ = fetcher.fetch(start, new FetchOptions(waitMillis, 1, 1, false));
+                    }
+                    queries.set(0);
+                    assertThat(fetcher.fetch(start, new FetchOptions(50, 1, 1, false))
+                                    .getFirst()
+                                    .batches()
+                                    .isEmpty())
+                            .isTrue();
+                    assertThat(queries).hasValue(1);
                     return true;
                 })
                 .join();

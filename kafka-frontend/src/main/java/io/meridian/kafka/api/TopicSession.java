@@ -79,7 +79,10 @@ public interface TopicSession {
         return new SegmentReader.Location(raftGroup(), access().databaseId(), segment);
     }
 
-    /** Starts to watch topics, by number. Query again afterwards, or a change in between would be missed. */
+    /** The topics of the last watch; empty if there was none, or if they were many. */
+    List<Long> lastWatched();
+
+    /** Starts to watch distinct topics, by number. Query again afterwards, or a change in between would be missed. */
     Watch watch(List<Long> topics);
 
     /** Waits for records. */

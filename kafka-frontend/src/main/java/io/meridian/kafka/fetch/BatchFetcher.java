@@ -29,7 +29,7 @@ public record BatchFetcher(TopicSession session, FetchMemory memory) {
     private static final long WAIT_MILLIS_MAX = 60_000;
 
     /** Errors that a lagging replica may report wrongly. */
-    private static final Set<Errors> DOUBTFUL = EnumSet.of(
+    private static final Set<Errors> NEEDS_CONFIRMATION = EnumSet.of(
             Errors.UNKNOWN_TOPIC_OR_PARTITION,
             Errors.UNKNOWN_TOPIC_ID,
             Errors.OFFSET_OUT_OF_RANGE,
@@ -56,22 +56,42 @@ public record BatchFetcher(TopicSession session, FetchMemory memory) {
     }
 
     private List<FetchedBatches> await(List<FetchPosition> positions, FetchOptions options) {
-        long startNanos = System.nanoTime();
-        List<FetchedBatches> found = find(positions);
-        if (options.waitMillis() <= 0 || isEnough(positions, found, options)) {
-            return found;
+        if (options.waitMillis() <= 0) {
+            return find(positions);
         }
-        List<Long> topics =
-                found.stream().map(each -> each.state().topicNumber()).toList();
-        try (TopicSession.Watch watch = session.watch(topics)) {
-            long leftMillis;
-            do {
-                found = find(positions);
-                leftMillis = Math.min(options.waitMillis(), WAIT_MILLIS_MAX)
-                        - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-            } while (leftMillis > 0 && !isEnough(positions, found, options) && watch.await(leftMillis));
+        long deadlineNanos =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(options.waitMillis(), WAIT_MILLIS_MAX));
+        // A watch must start before the query, which finds the topics' numbers. A consumer usually repeats its last
+        // topics, so watching those saves a second query.
+        List<Long> watched = session.lastWatched();
+        TopicSession.Watch watch = session.watch(watched);
+        try {
+            while (true) {
+                List<FetchedBatches> found = find(positions);
+                long leftMillis = Math.ceilDiv(deadlineNanos - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(1));
+                if (leftMillis <= 0 || isEnough(positions, found, options)) {
+                    return found;
+                }
+                List<Long> topics = topicsOf(found);
+                if (!topics.equals(watched)) {
+                    watch.close();
+                    watched = topics;
+                    watch = session.watch(topics);
+                } else if (!watch.await(leftMillis)) {
+                    return found;
+                }
+            }
+        } finally {
+            watch.close();
         }
-        return found;
+    }
+
+    private static List<Long> topicsOf(List<FetchedBatches> found) {
+        return found.stream()
+                .map(each -> each.state().topicNumber())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static boolean isEnough(List<FetchPosition> positions, List<FetchedBatches> found, FetchOptions options) {
@@ -92,21 +112,23 @@ public record BatchFetcher(TopicSession session, FetchMemory memory) {
                 .toList());
         Confirmed<List<ReadPartitions.Result>> states =
                 session.readConfirmed(query, nearest -> needsConfirmation(positions, nearest), ApiKeys.FETCH);
-        List<FetchedBatches> found = judge(positions, states.result());
+        List<FetchedBatches> found = checkPartitions(positions, states.result());
         states.confirmationError()
                 .map(error -> FetchedBatches.failed(error.error()))
-                .ifPresent(failed -> found.replaceAll(each -> DOUBTFUL.contains(each.error()) ? failed : each));
+                .ifPresent(
+                        failed -> found.replaceAll(each -> NEEDS_CONFIRMATION.contains(each.error()) ? failed : each));
         return found;
     }
 
     private boolean needsConfirmation(List<FetchPosition> positions, List<ReadPartitions.Result> states) {
         // Most fetches have no error, and skip the check of the rights here.
         return IntStream.range(0, states.size())
-                        .anyMatch(i -> DOUBTFUL.contains(errorOf(positions.get(i), states.get(i))))
-                && judge(positions, states).stream().anyMatch(each -> DOUBTFUL.contains(each.error()));
+                        .anyMatch(i -> NEEDS_CONFIRMATION.contains(errorOf(positions.get(i), states.get(i))))
+                && checkPartitions(positions, states).stream()
+                        .anyMatch(each -> NEEDS_CONFIRMATION.contains(each.error()));
     }
 
-    private List<FetchedBatches> judge(List<FetchPosition> positions, List<ReadPartitions.Result> states) {
+    private List<FetchedBatches> checkPartitions(List<FetchPosition> positions, List<ReadPartitions.Result> states) {
         // Asked for after each query, because the rights may have changed during a wait.
         TopicRights rights = session.rights();
         Map<String, Boolean> allowed = new HashMap<>();

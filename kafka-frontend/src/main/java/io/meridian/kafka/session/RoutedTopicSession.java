@@ -7,7 +7,6 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.segment.SegmentReader;
-import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.KafkaNode;
@@ -33,9 +32,13 @@ public final class RoutedTopicSession implements TopicSession {
     /** Longer than an election. After it, a linearizable read would only make the client wait for its timeout. */
     private static final long CUT_OFF_MILLIS = 5_000;
 
+    /** Bounds the memory of an idle connection. */
+    private static final int REMEMBERED_TOPICS_MAX = 16;
+
     private final KafkaNode node;
     private final CommandChannel channel;
     private final Set<TopicWatch> watches = ConcurrentHashMap.newKeySet();
+    private volatile List<Long> lastWatched = List.of();
     private volatile boolean hasEndedWaits;
     // These two are about the current request.
     private volatile boolean isCounted;
@@ -191,12 +194,17 @@ public final class RoutedTopicSession implements TopicSession {
     }
 
     @Override
+    public List<Long> lastWatched() {
+        return lastWatched;
+    }
+
+    @Override
     public Watch watch(List<Long> topics) {
+        lastWatched = topics.size() <= REMEMBERED_TOPICS_MAX ? topics : List.of();
         int database = access().databaseId();
         TopicWatch watch = new TopicWatch(
                 this::mainRoute,
                 topics.stream()
-                        .distinct()
                         .map(topic -> Effects.nameOfTopic(database, topic))
                         .toList(),
                 watches::remove);

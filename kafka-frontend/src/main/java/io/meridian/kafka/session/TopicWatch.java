@@ -44,7 +44,7 @@ final class TopicWatch implements TopicSession.Watch {
     private void register() {
         cancel();
         isRemote = !(view instanceof Replica);
-        if (isRemote) {
+        if (isRemote && !topics.isEmpty()) {
             // A replica feed reports changes of keys, but not of topics.
             cancellations.add(view.whenApplied(view.appliedIndex() + 1, REMOTE_WAIT_MILLIS, _ -> changes.release()));
         } else {
