@@ -53,7 +53,7 @@ final class SegmentsTest {
 
     private Segment segment(SleepingCluster cluster) {
         ReadPartitions read = new ReadPartitions(List.of(new ReadPartitions.Position(Topic.Ref.of(TOPIC), 0, 0)));
-        return run(cluster, read).getFirst().segments().getFirst();
+        return run(cluster, read).getFirst().segment().orElseThrow();
     }
 
     private Bytes fetch(SleepingCluster cluster, String node, long offset) throws IOException {

@@ -73,11 +73,12 @@ class FetchRulesIT {
     void limitsCutAResponseOnlyAtItsEndAndNeverBeforeTheFirstBatch() {
         try (RawKafka raw = kafka.clients().raw()) {
             RawPartition partition = RawPartition.create(raw, Map.of("segment.bytes", "1048576"));
-            // The third batch starts the second segment, and would fit where the second does not.
+            // The third batch starts the second segment. A fetch reads only one.
             IntStream.of(10, 900_000, 200_000).forEach(bytes -> partition.produce(batchOf(bytes)));
             var _ = partition.at(1).produce(batchOf(10));
 
-            assertThat(offsetsOf(partition.fetch(0))).containsExactly(0L, 1L, 2L);
+            assertThat(offsetsOf(partition.fetch(0))).containsExactly(0L, 1L);
+            assertThat(offsetsOf(partition.fetch(2))).containsExactly(2L);
             assertThat(offsetsOf(partition.fetch(partition.fetchRequest(0).setMaxBytes(500_000))))
                     .containsExactly(0L);
             assertThat(offsetsOf(partition.fetch(partition.fetchRequest(1).setMaxBytes(500_000))))

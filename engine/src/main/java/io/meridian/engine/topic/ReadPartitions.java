@@ -8,12 +8,10 @@ import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** Finds the segments from which a consumer reads next. The result has an item for each position. */
+/** Finds the segment from which a consumer reads next. The result has an item for each position. */
 public record ReadPartitions(List<Position> positions) implements TopicOperation.Poll<List<ReadPartitions.Result>> {
-    /** More than one, so that a fetch does not end early at the end of a segment. */
-    private static final int SEGMENTS_MAX = 2;
-
     /** The aborted ranges after a position that one result lists. */
     private static final int ABORTED_MAX = 256;
 
@@ -28,7 +26,7 @@ public record ReadPartitions(List<Position> positions) implements TopicOperation
      *
      * @param topic the topic's name, for the check of the consumer's rights
      * @param stableOffset the first offset of an open transaction, or else the end
-     * @param segments the first ones that have records from the position on
+     * @param segment the first one that has records from the position on
      * @param aborted the aborted transactions that overlap the offsets from the position up to the committed limit
      * @param committedLimit a {@code read_committed} consumer gets only batches that start before this offset. It is
      *     the stable offset, or less if the list of aborted transactions had to be cut
@@ -41,11 +39,11 @@ public record ReadPartitions(List<Position> positions) implements TopicOperation
             long startOffset,
             long stableOffset,
             long endOffset,
-            List<Segment> segments,
+            Optional<Segment> segment,
             List<AbortedRange> aborted,
             long committedLimit) {
         static Result of(TopicError.Refusal refusal) {
-            return new Result(refusal.error(), "", 0, -1, -1, -1, -1, List.of(), List.of(), -1);
+            return new Result(refusal.error(), "", 0, -1, -1, -1, -1, Optional.empty(), List.of(), -1);
         }
     }
 
@@ -67,9 +65,8 @@ public record ReadPartitions(List<Position> positions) implements TopicOperation
         PartitionLog log = state.log(topic, position.partition);
         Partition partition = log.partition();
         boolean hasRecords = position.offset >= partition.startOffset() && position.offset < partition.endOffset();
-        List<Segment> segments = hasRecords
-                ? log.segmentsFrom(position.offset).limit(SEGMENTS_MAX).toList()
-                : List.of();
+        Optional<Segment> segment =
+                hasRecords ? log.segmentsFrom(position.offset).findFirst() : Optional.empty();
         long stableOffset = new OpenTransactions(state).stableOffset(log);
         AbortedRanges.Found aborted = new AbortedRanges.Found(List.of(), stableOffset);
         if (hasRecords && position.offset < stableOffset) {
@@ -86,7 +83,7 @@ public record ReadPartitions(List<Position> positions) implements TopicOperation
                 partition.startOffset(),
                 stableOffset,
                 partition.endOffset(),
-                segments,
+                segment,
                 aborted.ranges(),
                 aborted.limit());
     }

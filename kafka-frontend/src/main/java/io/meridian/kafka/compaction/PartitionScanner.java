@@ -47,7 +47,7 @@ final class PartitionScanner {
             return Optional.empty();
         }
         View view = viewAt(fromOffset);
-        return view.offset < untilOffset ? view.state.segments().stream().findFirst() : Optional.empty();
+        return view.offset < untilOffset ? view.state.segment() : Optional.empty();
     }
 
     /** Visits a stable segment's batches that end after an offset. Returns false if the visitor has stopped it. */

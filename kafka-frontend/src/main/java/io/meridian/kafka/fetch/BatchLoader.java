@@ -9,7 +9,6 @@ import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicSession;
-import io.meridian.kafka.record.Batches;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -19,7 +18,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads the batches of one fetch from their segments, within its byte limits and the memory that it is granted. */
+/**
+ * Reads the batches of one fetch, within its byte limits and the memory that it is granted. As in Kafka, a partition's
+ * batches come from one segment.
+ */
 final class BatchLoader {
     /** The limit for one fetch, whatever its client allows. A larger response would only hold memory for longer. */
     static final int BYTES_MAX = 8 << 20;
@@ -43,16 +45,19 @@ final class BatchLoader {
      * there are none.
      */
     static long estimateBytes(FetchPosition position, ReadPartitions.Result state, FetchOptions options) {
-        double bytes = 0;
-        for (Segment segment : state.segments()) {
-            long offsets = Math.min(segment.endOffset(), limitOf(state, options))
-                    - Math.max(segment.baseOffset(), position.offset());
-            if (offsets > 0) {
-                bytes += (double) segment.length() * offsets / (segment.endOffset() - segment.baseOffset());
-            }
+        Segment segment = state.segment().orElse(null);
+        if (segment == null) {
+            return 0;
         }
-        boolean hasMoreSegments = bytes > 0 && state.segments().getLast().endOffset() < limitOf(state, options);
-        return hasMoreSegments ? BYTES_MAX : (long) Math.ceil(bytes);
+        long limit = limitOf(state, options);
+        long offsets = Math.min(segment.endOffset(), limit) - Math.max(segment.baseOffset(), position.offset());
+        if (offsets <= 0) {
+            return 0;
+        }
+        // Waiting would add nothing to a segment that others follow.
+        return segment.endOffset() < limit
+                ? BYTES_MAX
+                : (long) Math.ceil((double) segment.length() * offsets / (segment.endOffset() - segment.baseOffset()));
     }
 
     private static long limitOf(ReadPartitions.Result state, FetchOptions options) {
@@ -72,9 +77,7 @@ final class BatchLoader {
         long wanted = 0;
         for (int i = 0; i < found.size(); i++) {
             if (hasRecords(positions.get(i), found.get(i))) {
-                long stored = found.get(i).state().segments().stream()
-                        .mapToLong(Segment::length)
-                        .sum();
+                long stored = found.get(i).state().segment().orElseThrow().length();
                 wanted += Math.clamp(positions.get(i).bytesMax(), 0, stored);
             }
         }
@@ -94,7 +97,7 @@ final class BatchLoader {
             } catch (NoSuchFileException _) {
                 return Optional.empty();
             } catch (LostSegmentException _) {
-                if (!isCurrent(positions.get(i), each.state().segments().getFirst())) {
+                if (!isCurrent(positions.get(i), each.state().segment().orElseThrow())) {
                     return Optional.empty();
                 }
                 // Consumers report this error, whereas they would retry any other one silently and forever.
@@ -111,35 +114,18 @@ final class BatchLoader {
     private boolean isCurrent(FetchPosition position, Segment segment) {
         ReadPartitions.Position at =
                 new ReadPartitions.Position(position.topic(), position.partition(), position.offset());
-        return session.readLinearizable(new ReadPartitions(List.of(at))).getFirst().segments().stream()
-                .anyMatch(latest -> latest.id() == segment.id());
+        return session.readLinearizable(new ReadPartitions(List.of(at)))
+                .getFirst()
+                .segment()
+                .filter(latest -> latest.id() == segment.id())
+                .isPresent();
     }
 
     private Bytes read(FetchPosition position, ReadPartitions.Result state) throws IOException {
-        long untilOffset = limitOf(state, options);
         int bytesMax = Math.clamp(position.bytesMax(), 0, leftBytes);
-        Bytes batches = Bytes.EMPTY;
-        for (Segment segment : state.segments()) {
-            Bytes more;
-            try {
-                more = read(segment, position.offset(), untilOffset, bytesMax - batches.length());
-            } catch (IOException unreadable) {
-                if (batches.isEmpty()) {
-                    throw unreadable;
-                }
-                // The next fetch starts at this segment, and reports the failure.
-                break;
-            }
-            batches = concatenate(batches, more);
-            leftBytes = Math.max(0, leftBytes - more.length());
-            isEmpty &= more.isEmpty();
-            // A segment's last batch ends where the segment does. Going on from an earlier one would skip records.
-            if (more.isEmpty()
-                    || segment.endOffset() >= untilOffset
-                    || BatchHeader.of(Batches.split(more).getLast()).endOffset() < segment.endOffset()) {
-                break;
-            }
-        }
+        Bytes batches = read(state.segment().orElseThrow(), position.offset(), limitOf(state, options), bytesMax);
+        leftBytes = Math.max(0, leftBytes - batches.length());
+        isEmpty &= batches.isEmpty();
         return batches;
     }
 
@@ -158,15 +144,5 @@ final class BatchLoader {
             isEmpty = false;
         }
         return batches;
-    }
-
-    private static Bytes concatenate(Bytes first, Bytes second) {
-        if (first.isEmpty() || second.isEmpty()) {
-            return first.isEmpty() ? second : first;
-        }
-        byte[] both = new byte[first.length() + second.length()];
-        first.copyTo(both, 0);
-        second.copyTo(both, first.length());
-        return Bytes.of(both);
     }
 }

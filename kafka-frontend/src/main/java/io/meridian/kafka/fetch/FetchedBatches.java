@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.model.TopicError;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -15,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record FetchedBatches(Errors error, ReadPartitions.Result state, Bytes batches) {
     private static final ReadPartitions.Result UNKNOWN =
-            new ReadPartitions.Result(TopicError.NONE, "", 0, -1, -1, -1, -1, List.of(), List.of(), -1);
+            new ReadPartitions.Result(TopicError.NONE, "", 0, -1, -1, -1, -1, Optional.empty(), List.of(), -1);
 
     static FetchedBatches failed(Errors error) {
         return new FetchedBatches(error, UNKNOWN, Bytes.EMPTY);
