@@ -10,6 +10,7 @@ import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.leader.LeaderService;
 import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.leader.Leadership;
+import io.meridian.router.budget.PerDatabaseLimit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
@@ -37,7 +38,7 @@ public final class InstanceService implements LeaderService, AutoCloseable {
     private static final int DATABASE_SHARES = 4;
 
     private final LeaderServices leaders;
-    private final DatabaseBudget calls = new DatabaseBudget(DATABASE_CALLS_MAX, NODE_CALLS_MAX);
+    private final PerDatabaseLimit calls = new PerDatabaseLimit(DATABASE_CALLS_MAX, NODE_CALLS_MAX);
     private final RunningInstances running;
     private final ThreadFactory threads =
             Thread.ofVirtual().name("kafka-instance-call").factory();
@@ -48,7 +49,7 @@ public final class InstanceService implements LeaderService, AutoCloseable {
     public InstanceService(LeaderServices leaders, long heapBytesMax) {
         this.leaders = leaders;
         this.running = new RunningInstances(
-                new DatabaseBudget(Math.min(DATABASE_BYTES_MAX, heapBytesMax / DATABASE_SHARES), heapBytesMax));
+                new PerDatabaseLimit(Math.min(DATABASE_BYTES_MAX, heapBytesMax / DATABASE_SHARES), heapBytesMax));
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.meridian.kafka.instance;
 
 import io.meridian.engine.topic.instance.ConsumerInstance.Name;
+import io.meridian.router.budget.PerDatabaseLimit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -9,18 +10,18 @@ import java.util.function.Supplier;
 
 /** The instances that this node runs, by database. Thread-safe. */
 final class RunningInstances {
-    private final DatabaseBudget heap;
+    private final PerDatabaseLimit heap;
 
     /** Guarded by the monitor. It has no empty map. */
     private final Map<Integer, Map<Name, InstanceRunner>> databases = new HashMap<>();
 
     private volatile boolean isClosed;
 
-    RunningInstances(DatabaseBudget heap) {
+    RunningInstances(PerDatabaseLimit heap) {
         this.heap = heap;
     }
 
-    DatabaseBudget heap() {
+    PerDatabaseLimit heap() {
         return heap;
     }
 

@@ -2,10 +2,9 @@
 package io.meridian.queue.gateway;
 
 import io.meridian.http.HttpException;
+import io.meridian.router.budget.PerDatabaseLimit;
 import io.meridian.router.budget.SharedBudget;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Bounds the running handlers of a node and of each database, and the large results that they hold. Request bodies
@@ -19,30 +18,18 @@ final class HandlerBudget {
     static final int SMALL_BYTES_MAX = 16 * 1024;
 
     private final SharedBudget results;
-    // Guarded by the monitor.
-    private final Map<Integer, Integer> handlersByDatabase = new HashMap<>();
-    private int handlers;
+    private final PerDatabaseLimit handlers = new PerDatabaseLimit(DATABASE_HANDLERS_MAX, NODE_HANDLERS_MAX);
 
     HandlerBudget(long resultBytesMax) {
         this.results = new SharedBudget(resultBytesMax);
     }
 
     /** Admits a handler, or throws status 429. */
-    synchronized Permit acquire(int database) {
-        if (handlers >= NODE_HANDLERS_MAX) {
-            throw tooMany("this node");
+    Permit acquire(int database) {
+        if (!handlers.tryAcquire(database, 1)) {
+            throw tooMany(handlers.fitsNode(1) ? "this database" : "this node");
         }
-        if (handlersByDatabase.getOrDefault(database, 0) >= DATABASE_HANDLERS_MAX) {
-            throw tooMany("this database");
-        }
-        handlers++;
-        handlersByDatabase.merge(database, 1, Integer::sum);
         return new Permit(database);
-    }
-
-    private synchronized void releaseHandler(int database) {
-        handlers--;
-        handlersByDatabase.computeIfPresent(database, (_, count) -> count == 1 ? null : count - 1);
     }
 
     private static HttpException tooMany(String whose) {
@@ -82,7 +69,7 @@ final class HandlerBudget {
 
         void release() {
             releaseBytes();
-            releaseHandler(database);
+            handlers.release(database, 1);
         }
     }
 }

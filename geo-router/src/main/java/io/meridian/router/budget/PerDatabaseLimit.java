@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.kafka.instance;
+package io.meridian.router.budget;
 
 import java.util.HashMap;
 import java.util.Map;
 
 /** Bounds a quantity for each database and for the node. A database that holds none has no state here. Thread-safe. */
-public final class DatabaseBudget {
+public final class PerDatabaseLimit {
     private final long databaseMax;
     private final long nodeMax;
 
@@ -14,7 +14,7 @@ public final class DatabaseBudget {
 
     private long total;
 
-    public DatabaseBudget(long databaseMax, long nodeMax) {
+    public PerDatabaseLimit(long databaseMax, long nodeMax) {
         this.databaseMax = databaseMax;
         this.nodeMax = nodeMax;
     }
@@ -22,12 +22,17 @@ public final class DatabaseBudget {
     /** Acquires an amount if it fits both limits. A negative amount is a release, and always fits. */
     public synchronized boolean tryAcquire(int database, long amount) {
         long after = held.getOrDefault(database, 0L) + amount;
-        if (amount > 0 && (after > databaseMax || total + amount > nodeMax)) {
+        if (amount > 0 && (after > databaseMax || !fitsNode(amount))) {
             return false;
         }
         total += amount;
         held.compute(database, (_, _) -> after == 0 ? null : after);
         return true;
+    }
+
+    /** Whether the node's limit leaves room for an amount. */
+    public synchronized boolean fitsNode(long amount) {
+        return total + amount <= nodeMax;
     }
 
     public void release(int database, long amount) {
