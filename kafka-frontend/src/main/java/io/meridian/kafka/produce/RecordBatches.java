@@ -4,6 +4,7 @@ package io.meridian.kafka.produce;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.Partitioner;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.record.BatchChecker;
 import io.meridian.kafka.record.Batches;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the partitions of one request's records, and puts the records into batches. */
@@ -84,7 +84,9 @@ final class RecordBatches {
 
     /** A key goes to the partition that Java's producer would choose for it. */
     private int partitionOf(Topic topic, @Nullable Bytes key) {
-        return Utils.toPositive(key == null ? sticky : Utils.murmur2(key.toArray())) % topic.partitions();
+        return key == null
+                ? Math.floorMod(sticky, topic.partitions())
+                : Partitioner.partitionOf(key, topic.partitions());
     }
 
     private SimpleRecord simpleOf(NewRecord record) {

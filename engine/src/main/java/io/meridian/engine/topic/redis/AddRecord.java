@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.Partitioner;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.CommandPolicy;
 import io.meridian.engine.topic.model.Topic;

@@ -4,6 +4,7 @@ package io.meridian.engine.topic.redis;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.topic.PartitionLog;
+import io.meridian.engine.topic.Partitioner;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.capture.FeedChanges;
 import io.meridian.engine.topic.model.ChangeFeed;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.topic.redis;
+package io.meridian.engine.topic;
 
 import io.meridian.engine.Bytes;
 
 /** Maps a record's key to the partition that Kafka's Java producer would choose (Utils.murmur2). */
-final class Partitioner {
+public final class Partitioner {
     private static final int SEED = 0x9747B28C;
     private static final int MULTIPLIER = 0x5BD1E995;
 
     private Partitioner() {}
 
-    static int partitionOf(Bytes key, int partitions) {
+    public static int partitionOf(Bytes key, int partitions) {
         return (murmur2(key) & Integer.MAX_VALUE) % partitions;
     }
 
