@@ -18,7 +18,6 @@ import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.leader.Leadership;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -54,7 +53,7 @@ public final class Compactor implements AutoCloseable {
 
     private final LeaderServices leaders;
     private final SegmentReader segments;
-    private final ByteRate rate;
+    private final RateLimit rate;
     private final int keysMax;
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
@@ -79,11 +78,17 @@ public final class Compactor implements AutoCloseable {
      */
     public record Stats(long runs, long failures, long freedBytes, int dueDatabases) {}
 
+    /** Limits the bytes per second of all runs of a node together. */
+    public interface RateLimit {
+        /** Counts bytes, and blocks until the rate allows for them. */
+        void pass(long bytes) throws IOException;
+    }
+
     /** @param heapBytes the node's share of the heap */
-    public Compactor(LeaderServices leaders, SegmentReader segments, long bytesPerSecond, long heapBytes) {
+    public Compactor(LeaderServices leaders, SegmentReader segments, RateLimit rate, long heapBytes) {
         this.leaders = leaders;
         this.segments = segments;
-        this.rate = new ByteRate(bytesPerSecond);
+        this.rate = rate;
         this.keysMax = KeyMap.keysIn(Math.min(heapBytes / KEY_MAP_HEAP_DIVISOR, KEY_MAP_BYTES_MAX));
         threads.allowCoreThreadTimeOut(true);
     }
@@ -186,12 +191,7 @@ public final class Compactor implements AutoCloseable {
 
         @Override
         public void throttle(long bytes) throws IOException {
-            try {
-                rate.pass(bytes);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the node is stopping");
-            }
+            rate.pass(bytes);
         }
 
         @Override

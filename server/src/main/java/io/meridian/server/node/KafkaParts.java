@@ -25,6 +25,8 @@ import io.meridian.router.listener.ClientTls;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Store;
+import io.meridian.store.time.NodeClock;
+import io.meridian.store.time.Throttle;
 import io.netty.bootstrap.ServerBootstrap;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -82,7 +84,7 @@ public final class KafkaParts implements AutoCloseable {
         this.compactor = new Compactor(
                 leaders,
                 node.segments(),
-                config.kafka().compactionBytesPerSecond(),
+                new Throttle(NodeClock.ofSystem(), config.kafka().compactionBytesPerSecond())::pass,
                 store.walkMemory().heapBytes());
         this.maintenance = new Maintenance(router, node.policies(), compactor::check);
     }

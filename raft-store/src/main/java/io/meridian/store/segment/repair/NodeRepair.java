@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment.repair;
 
+import io.meridian.store.time.Throttle;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.proto.SegmentStatusRequest;
 import io.meridian.rpc.Broadcast;

@@ -6,6 +6,7 @@ import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.proto.SegmentChunk;
 import io.meridian.proto.SegmentRequest;
+import io.meridian.store.time.Throttle;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;

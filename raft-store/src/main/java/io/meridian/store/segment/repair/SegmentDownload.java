@@ -6,6 +6,7 @@ import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.proto.SegmentRequest;
 import io.meridian.store.segment.DamageException;
 import io.meridian.store.segment.SegmentFolder;
+import io.meridian.store.time.Throttle;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -5,6 +5,7 @@ import io.meridian.store.segment.MissingSegment;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.segment.SegmentName;
 import io.meridian.store.time.NodeClock;
+import io.meridian.store.time.Throttle;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

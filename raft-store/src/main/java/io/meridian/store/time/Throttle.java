@@ -1,40 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.store.segment.repair;
+package io.meridian.store.time;
 
-import io.meridian.store.time.NodeClock;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 
 /** Limits the bytes per second of several threads together. Thread-safe. */
-final class Throttle {
+public final class Throttle {
+    /** A thread runs ahead by this much before it sleeps, so that small amounts do not cost a system call each. */
+    private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final NodeClock clock;
     // Guarded by the monitor.
     private long bytesPerSecond;
     private long paidUntilNanos;
 
-    Throttle(NodeClock clock, long bytesPerSecond) {
+    public Throttle(NodeClock clock, long bytesPerSecond) {
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
         this.paidUntilNanos = clock.nanos();
     }
 
-    synchronized void limit(long newBytesPerSecond) {
+    public synchronized void limit(long newBytesPerSecond) {
         bytesPerSecond = newBytesPerSecond;
     }
 
     /** Counts bytes, and blocks until the rate allows for all earlier ones. */
-    void pass(int bytes) throws InterruptedIOException {
-        pause(charge(bytes));
+    public void pass(long bytes) throws InterruptedIOException {
+        long waitNanos = charge(bytes);
+        if (waitNanos > SLACK_NANOS) {
+            pause(waitNanos);
+        }
     }
 
-    private synchronized long charge(int bytes) {
+    private synchronized long charge(long bytes) {
         long now = clock.nanos();
         long waitNanos = Math.max(0, paidUntilNanos - now);
         paidUntilNanos = now + waitNanos + TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
         return waitNanos;
     }
 
-    static void pause(long nanos) throws InterruptedIOException {
+    public static void pause(long nanos) throws InterruptedIOException {
         try {
             TimeUnit.NANOSECONDS.sleep(nanos);
         } catch (InterruptedException _) {
