@@ -2,13 +2,12 @@
 package io.meridian.store.common;
 
 import io.meridian.store.time.NodeClock;
+import io.meridian.store.timer.IdlePools;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,14 +40,8 @@ public record StoreEnvironment(
     public static StoreEnvironment ofSystem(NodeClock clock) {
         ScheduledThreadPoolExecutor timers = scheduler("meridian-store-timer");
         timers.setRemoveOnCancelPolicy(true);
-        ThreadPoolExecutor background = new ThreadPoolExecutor(
-                BACKGROUND_THREADS,
-                BACKGROUND_THREADS,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(BACKGROUND_TASKS_MAX),
-                DaemonThreads.named("meridian-store-background"));
-        background.allowCoreThreadTimeOut(true);
+        ThreadPoolExecutor background =
+                IdlePools.of("meridian-store-background", BACKGROUND_THREADS, BACKGROUND_TASKS_MAX);
         return new StoreEnvironment(
                 clock,
                 SYSTEM_RANDOM,

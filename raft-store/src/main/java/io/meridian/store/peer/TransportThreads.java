@@ -3,6 +3,7 @@ package io.meridian.store.peer;
 
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.meridian.store.timer.IdlePools;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
@@ -10,10 +11,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -144,9 +143,6 @@ public final class TransportThreads implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         };
-        BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>(queuedMax);
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, 30, TimeUnit.SECONDS, queue, factory);
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return IdlePools.of(factory, threads, queuedMax);
     }
 }

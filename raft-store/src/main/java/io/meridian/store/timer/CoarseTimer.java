@@ -4,7 +4,6 @@ package io.meridian.store.timer;
 import com.alipay.sofa.jraft.util.timer.HashedWheelTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,15 +48,10 @@ public final class CoarseTimer {
 
     private static ThreadPoolExecutor pool() {
         // The queue is unbounded only nominally: it holds at most the existing timers, a few per group.
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+        return IdlePools.of(
+                task -> daemon(task, "meridian-timer-worker-" + WORKER_NUMBER.incrementAndGet()),
                 WORKERS,
-                WORKERS,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> daemon(task, "meridian-timer-worker-" + WORKER_NUMBER.incrementAndGet()));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+                Integer.MAX_VALUE);
     }
 
     private static Thread daemon(Runnable task, String name) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment.repair;
 
-import io.meridian.store.time.Throttle;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.proto.SegmentStatusRequest;
 import io.meridian.rpc.Broadcast;
@@ -10,6 +9,8 @@ import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.time.NodeClock;
+import io.meridian.store.time.Throttle;
+import io.meridian.store.timer.IdlePools;
 import io.meridian.store.transport.PeerTransport;
 import java.util.Collection;
 import java.util.HashMap;

@@ -7,6 +7,7 @@ import io.meridian.proto.SegmentRequest;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.proto.SegmentStatusRequest;
 import io.meridian.store.segment.NodeSegments;
+import io.meridian.store.timer.IdlePools;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
