@@ -129,6 +129,13 @@ public final class ByteWriter {
         length += left;
     }
 
+    /** Grows the array once for several writes. It does nothing to a chunked writer. */
+    public void expect(int count) {
+        if (whenFull == null) {
+            reserve(count);
+        }
+    }
+
     private void reserve(int count) {
         if (array.length - length < count) {
             grow(count);

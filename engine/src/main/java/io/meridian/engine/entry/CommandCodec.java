@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class CommandCodec {
+    /** Room for the lengths that take more than one byte, in a command with a few large arguments. */
+    private static final int SPARE_BYTES = 32;
+
     /** The item kind of a single command. */
     public static final int COMMAND = 0;
 
@@ -174,6 +177,8 @@ public final class CommandCodec {
             out.varint(0);
             out.bytes(args.attached());
         }
+        // Otherwise a large argument fills the array exactly, and the next one copies it again.
+        out.expect(args.byteCount() + args.count() + SPARE_BYTES);
         out.varint(args.count());
         for (int i = 0; i < args.count(); i++) {
             out.bytes(args.array(), args.startAt(i), args.lengthAt(i));

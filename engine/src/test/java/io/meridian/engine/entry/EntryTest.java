@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Errors;
@@ -38,6 +39,15 @@ class EntryTest {
         assertThat(entry.sections().get(2)).isEqualTo(new Section.Expire(1000));
         assertThat(((Section.Writes) entry.sections().get(3)).sequence()).isEqualTo(1);
         assertThat(entry.sections().get(4)).isEqualTo(new Section.FeatureLevel(300, "1.2.3"));
+    }
+
+    @Test
+    void anArgumentAfterALargeOneDoesNotGrowTheBufferAgain() {
+        ByteWriter out = new ByteWriter(256);
+
+        CommandCodec.writeArgs(out, Args.of(List.of(Bytes.of("SET"), Bytes.of(new byte[100_000]), Bytes.of("NX"))));
+
+        assertThat(out.array().length - out.length()).isLessThan(100);
     }
 
     private static void assertItems(ByteReader in) {
