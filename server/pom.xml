@@ -172,6 +172,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the quick test of a tool. Its other dependencies would add a whole broker. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For the audit log. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
