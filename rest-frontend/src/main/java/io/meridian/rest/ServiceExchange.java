@@ -15,12 +15,15 @@ import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
+import io.meridian.rest.transport.ResetWatcher;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.service.Caller;
 import io.meridian.router.service.RequestSession;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,6 +48,8 @@ final class ServiceExchange implements Exchange {
     private final ErrorFormat errors;
     private final boolean isGuest;
     private final CompletableFuture<Boolean> delivery = new CompletableFuture<>();
+    // Null unless the handler has asked for it.
+    private volatile @Nullable CompletableFuture<Boolean> reset;
     // The command that the session has not accepted yet.
     private @Nullable Args deferred;
     // Null unless the handler is waiting for a reply.
@@ -128,7 +133,21 @@ final class ServiceExchange implements Exchange {
     @Override
     public ChannelPromise observe(ChannelPromise sent) {
         ChannelPromise observed = sent.isVoid() ? sent.channel().newPromise() : sent;
+        CompletableFuture<Boolean> isReset = reset;
+        if (isReset != null) {
+            watchForReset(sent.channel().pipeline(), isReset);
+        }
         return observed.addListener(written -> delivery.complete(written.isSuccess()));
+    }
+
+    private void watchForReset(ChannelPipeline pipeline, CompletableFuture<Boolean> isReset) {
+        ChannelHandlerContext own = pipeline.context(connection);
+        // Proxies that ask to close the connection often reset it after they have read the response.
+        if (own != null && request.keepAlive()) {
+            pipeline.addBefore(own.name(), null, new ResetWatcher(isReset));
+        } else {
+            isReset.complete(false);
+        }
     }
 
     private void submit(Args line, Consistency level, ReplySink sink) {
@@ -234,6 +253,13 @@ final class ServiceExchange implements Exchange {
         @Override
         public CompletionStage<Boolean> delivery() {
             return delivery;
+        }
+
+        @Override
+        public CompletionStage<Boolean> watchForReset() {
+            CompletableFuture<Boolean> isReset = new CompletableFuture<>();
+            reset = isReset;
+            return isReset;
         }
 
         @Override

@@ -87,6 +87,10 @@ record KafkaRest(String url, Map<String, String> headers) {
         return with("Kafka-Enable-Auto-Commit", "false");
     }
 
+    KafkaRest repeatingUncommitted() {
+        return with("Kafka-Repeat-Uncommitted", "true");
+    }
+
     Answer get(String path) {
         return send("GET", path, "");
     }

@@ -78,9 +78,15 @@ class RestClusterIT {
                 assertThat(follower.get().consume("explicit/i", "t", 0)).isEmpty();
                 assertThat(follower.get().consume("latest/i", "t", 0)).isEmpty();
                 follower.get().produce("t", 0, "v" + consumed);
+                String last = "{'topic':'t','partition':0,'offset':%d}".formatted(consumed);
+                var _ = follower.get().post("/commit/lossless/i", last).ok();
+                DroppingProxy.SWALLOWS.post(
+                        follower.get().repeatingUncommitted(), "/consume/lossless/i", "{'topic':'t','timeout':30000}");
                 fault.run();
 
                 KafkaRest rest = follower.get();
+                assertThat(rest.repeatingUncommitted().consumeAtLeast(1, "lossless/i", "t"))
+                        .containsExactly("v" + consumed);
                 assertThat(rest.committed("explicit/i", "t", 0)).isLessThan(consumed);
                 var _ = rest.post("/commit/explicit/i", "").ok();
                 assertThat(rest.committed("explicit/i", "t", 0)).isEqualTo(consumed);

@@ -31,4 +31,10 @@ public interface RequestSession {
      * is impossible, usually because the client has disconnected. It completes on an event loop.
      */
     CompletionStage<Boolean> delivery();
+
+    /**
+     * Completes with whether the connection is reset right after the response, which then has probably not been read.
+     * Call it at most once, before responding. It completes on an event loop, and only if the delivery succeeds.
+     */
+    CompletionStage<Boolean> watchForReset();
 }

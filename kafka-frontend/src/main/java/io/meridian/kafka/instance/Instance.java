@@ -124,7 +124,7 @@ final class Instance {
     // ---------------------------------------------------------------- calls
 
     /** See {@link InstanceCalls.Poll}. */
-    List<PartitionOffset> poll(List<String> wanted, boolean hasBadPosition) {
+    List<PartitionOffset> poll(List<String> wanted, boolean hasBadPosition, boolean followsCommits) {
         awaitClaim(POLL_CLAIM_WAIT_MILLIS);
         if (claim.isPending()) {
             return List.of();
@@ -145,6 +145,12 @@ final class Instance {
                 hasEnded = true;
             }
             throw refused;
+        }
+        if (followsCommits) {
+            // Never back: a position is ahead of the commits once it has passed aborted records.
+            startOffsets.committedOr(positions.known()).stream()
+                    .filter(positions::isBefore)
+                    .forEach(positions::seek);
         }
         if (hasBadPosition) {
             seek(startOffsets.inRange(positions.known()));
@@ -186,17 +192,26 @@ final class Instance {
         return true;
     }
 
+    void rewind(List<Advance> lost) {
+        positions.rewind(lost);
+        save();
+    }
+
     List<PartitionOffset> settledPositions() {
         awaitClaim(PendingClaim.EXPIRY_MILLIS);
         requireMembership();
         return positions.known();
     }
 
-    /** Commits for the client, which may also name partitions that the instance does not have. */
-    void commit(List<PartitionOffset> offsets) {
+    /** See {@link InstanceCalls.Commit}. The client may also name partitions that the instance does not have. */
+    boolean commit(List<PartitionOffset> offsets) {
         awaitClaim(POLL_CLAIM_WAIT_MILLIS);
         requireMembership();
+        if (positions.skipsLostRecords(offsets)) {
+            return false;
+        }
         commitAsMember(offsets);
+        return true;
     }
 
     private void requireMembership() {

@@ -5,13 +5,18 @@ import io.meridian.engine.topic.instance.ConsumerInstance;
 import io.meridian.engine.topic.instance.ConsumerInstance.Name;
 import io.meridian.engine.topic.instance.ConsumerInstance.Settings;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What the node that serves a client asks of the leader.
  *
  * <p>To consume, it calls {@link Poll} for the positions, reads records from its own replica, and calls {@link Claim},
  * so that no concurrent call returns the same records. It then responds, and reports with {@link Settle} whether the
- * response was sent. Only that moves the positions, so whatever fails before it, the records are returned again.
+ * response was sent. Only that moves the positions, so whatever fails before it, the records are returned again. If
+ * the connection is then reset, {@link Rewind} moves them back.
+ *
+ * <p>A response can also be lost unnoticed. For a client that asks for it, the node therefore claims and settles no
+ * records, and only the client's commits move the positions past them.
  */
 public final class InstanceCalls {
     private InstanceCalls() {}
@@ -23,12 +28,16 @@ public final class InstanceCalls {
      * Creates an instance unless it exists, and returns the positions from which it may read now.
      *
      * @param hasBadPosition whether the last read has found a position out of range, or its topic deleted
+     * @param followsCommits whether positions that are behind the group's committed offsets move up to them
      */
-    public record Poll(Name name, Settings settings, List<String> topics, boolean hasBadPosition)
+    public record Poll(
+            Name name, Settings settings, List<String> topics, boolean hasBadPosition, boolean followsCommits)
             implements InstanceCall<List<PartitionOffset>> {
         @Override
         public List<PartitionOffset> run(DatabaseInstances instances) {
-            return instances.open(name, settings).call(instance -> instance.poll(topics, hasBadPosition));
+            return instances
+                    .open(name, settings)
+                    .call(instance -> instance.poll(topics, hasBadPosition, followsCommits));
         }
     }
 
@@ -58,6 +67,15 @@ public final class InstanceCalls {
         }
     }
 
+    /** Moves the positions back to the records of a settled response that has probably not arrived. */
+    public record Rewind(Name name, List<Advance> lost) implements InstanceCall<Boolean> {
+        @Override
+        public Boolean run(DatabaseInstances instances) {
+            instances.find(name).ifPresent(found -> found.run(instance -> instance.rewind(lost)));
+            return true;
+        }
+    }
+
     /** Returns the positions after all that the instance has returned. */
     public record ReadPositions(Name name) implements InstanceCall<List<PartitionOffset>> {
         @Override
@@ -66,15 +84,18 @@ public final class InstanceCalls {
         }
     }
 
-    /** Commits offsets. As in Kafka, an instance that does not exist may do so only while its group has no members. */
+    /**
+     * Commits offsets, or returns false if they would skip the records of a lost response. As in Kafka, an instance
+     * that does not exist may commit only while its group has no members.
+     */
     public record Commit(Name name, List<PartitionOffset> offsets) implements InstanceCall<Boolean> {
         @Override
         public Boolean run(DatabaseInstances instances) {
-            instances
-                    .find(name)
-                    .ifPresentOrElse(
-                            found -> found.run(instance -> instance.commit(offsets)),
-                            () -> instances.memberFor(name).commitAsNonMember(offsets));
+            Optional<InstanceRunner> found = instances.find(name);
+            if (found.isPresent()) {
+                return found.get().call(instance -> instance.commit(offsets));
+            }
+            instances.memberFor(name).commitAsNonMember(offsets);
             return true;
         }
     }

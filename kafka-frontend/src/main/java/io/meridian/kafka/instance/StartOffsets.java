@@ -28,9 +28,11 @@ record StartOffsets(Leadership leadership, String group, OffsetReset reset) {
 
     /** For partitions that have just been assigned. */
     Found ofNew(List<PartitionOffset> partitions) {
-        if (partitions.isEmpty()) {
-            return Found.NONE;
-        }
+        return partitions.isEmpty() ? Found.NONE : inRange(committedOr(partitions));
+    }
+
+    /** Replaces each offset by the group's, if it has one. Leaves out those that an open transaction may change. */
+    List<PartitionOffset> committedOr(List<PartitionOffset> partitions) {
         Map<String, List<Integer>> wanted = partitions.stream()
                 .collect(Collectors.groupingBy(
                         each -> each.topic().name(),
@@ -52,7 +54,7 @@ record StartOffsets(Leadership leadership, String group, OffsetReset reset) {
                         .orElse(each));
             }
         }
-        return inRange(stable);
+        return stable;
     }
 
     /** Keeps the positions that are in range, and replaces the others. A negative offset means that there is none. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
@@ -18,13 +19,18 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One call to consume, on the node that has received it; {@link InstanceCalls} describes the steps. Blocks. */
+/**
+ * One call to consume, on the node that has received it; {@link InstanceCalls} describes the steps. Blocks.
+ *
+ * @param repeatsUncommitted whether the client wants the same records until it commits them
+ */
 record ConsumeCall(
         InstanceService instances,
         RestCall call,
         ConsumerInstance.Name name,
         ConsumerInstance.Settings settings,
-        List<String> topics) {
+        List<String> topics,
+        boolean repeatsUncommitted) {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumeCall.class);
 
     /** A wait for records is interrupted this often, to learn of changes of the assignment. */
@@ -42,8 +48,8 @@ record ConsumeCall(
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         boolean hasBadPosition = false;
         while (true) {
-            List<PartitionOffset> positions =
-                    new ArrayList<>(ask(new InstanceCalls.Poll(name, settings, topics, hasBadPosition)));
+            List<PartitionOffset> positions = new ArrayList<>(
+                    ask(new InstanceCalls.Poll(name, settings, topics, hasBadPosition, repeatsUncommitted)));
             // The first partitions may fill a response, and must not starve the others.
             Collections.shuffle(positions);
             RecordPage page = positions.isEmpty()
@@ -52,7 +58,7 @@ record ConsumeCall(
             if (page.hasRecords()) {
                 Response response = page.toResponse(encoding);
                 call.holdMemory(2L * response.body().length);
-                if (claim(page.advances())) {
+                if (repeatsUncommitted || claim(page.advances())) {
                     page.countConsumed(call.session());
                     return response;
                 }
@@ -91,19 +97,26 @@ record ConsumeCall(
         if (!ask(new InstanceCalls.Claim(name, id, advances))) {
             return false;
         }
+        CompletionStage<Boolean> reset = call.watchForReset();
         var _ = call.delivery()
                 .thenAcceptAsync(
-                        isSent -> settle(id, isSent ? advances : List.of()),
+                        isSent -> {
+                            report(new InstanceCalls.Settle(name, id, isSent ? advances : List.of()));
+                            if (isSent && reset.toCompletableFuture().join()) {
+                                report(new InstanceCalls.Rewind(name, advances));
+                            }
+                        },
                         task -> Thread.ofVirtual().name("kafka-rest").start(task));
         return true;
     }
 
-    private void settle(long id, List<InstanceCalls.Advance> delivered) {
+    /** Tells the leader what has become of a response. There is no client left to tell of a failure. */
+    private void report(InstanceCall<Boolean> outcome) {
         try {
-            var _ = ask(new InstanceCalls.Settle(name, id, delivered));
+            var _ = ask(outcome);
         } catch (ApiException failed) {
             LOG.debug(
-                    "a consumer instance of database {} may return records again after {}",
+                    "could not report the outcome of a response to a consumer instance of database {}: {}",
                     call.database(),
                     Errors.forException(failed));
         }

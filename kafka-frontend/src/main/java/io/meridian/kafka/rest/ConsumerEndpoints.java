@@ -14,6 +14,7 @@ import io.meridian.kafka.instance.InstanceCalls;
 import io.meridian.kafka.instance.InstanceService;
 import io.meridian.kafka.instance.PartitionOffset;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -58,8 +59,9 @@ record ConsumerEndpoints(InstanceService instances) {
         if (topics.isEmpty() || topics.size() > TOPICS_MAX) {
             throw HttpException.badRequest("expected 'topic', or 1 to " + TOPICS_MAX + " 'topics'");
         }
-        ConsumeCall consumption =
-                new ConsumeCall(instances, call, name, settingsOf(call.request().headers()), topics);
+        HttpHeaders headers = call.request().headers();
+        ConsumeCall consumption = new ConsumeCall(
+                instances, call, name, settingsOf(headers), topics, flagOf(headers, "Kafka-Repeat-Uncommitted", false));
         long waitMillis = RecordPage.waitMillisOf(call, body);
         call.session().exemptReads();
         var _ = call.requireTopics(topics.stream(), call.session().rights()::mayConsume);
@@ -82,12 +84,6 @@ record ConsumerEndpoints(InstanceService instances) {
     }
 
     private static Settings settingsOf(HttpHeaders headers) {
-        boolean isAutoCommit =
-                switch (headers.get("kafka-enable-auto-commit", "true").toLowerCase(Locale.ROOT)) {
-                    case "true" -> true;
-                    case "false" -> false;
-                    default -> throw HttpException.badRequest("Kafka-Enable-Auto-Commit must be true or false");
-                };
         OffsetReset reset =
                 switch (headers.get("kafka-auto-offset-reset", "latest").toLowerCase(Locale.ROOT)) {
                     case "earliest" -> OffsetReset.EARLIEST;
@@ -97,10 +93,18 @@ record ConsumerEndpoints(InstanceService instances) {
                         throw HttpException.badRequest("Kafka-Auto-Offset-Reset must be earliest, latest or none");
                 };
         return new Settings(
-                isAutoCommit,
+                flagOf(headers, "Kafka-Enable-Auto-Commit", true),
                 millisOf(headers, "Kafka-Auto-Commit-Interval", AUTO_COMMIT_MILLIS, 0, Integer.MAX_VALUE),
                 reset,
                 millisOf(headers, "Kafka-Session-Timeout-Ms", SESSION_MILLIS, SESSION_MILLIS_MIN, SESSION_MILLIS_MAX));
+    }
+
+    private static boolean flagOf(HttpHeaders headers, String name, boolean fallback) {
+        return switch (headers.get(name, Boolean.toString(fallback)).toLowerCase(Locale.ROOT)) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw HttpException.badRequest(name + " must be true or false");
+        };
     }
 
     private static int millisOf(HttpHeaders headers, String name, int fallback, int min, int max) {
@@ -128,8 +132,10 @@ record ConsumerEndpoints(InstanceService instances) {
                             .toList(),
                     rights::mayConsume);
         }
-        if (!offsets.isEmpty()) {
-            var _ = instances.call(call.database(), new InstanceCalls.Commit(name, offsets));
+        if (!offsets.isEmpty() && !instances.call(call.database(), new InstanceCalls.Commit(name, offsets))) {
+            throw new HttpException(
+                    HttpResponseStatus.CONFLICT,
+                    "the commit would skip the records of a response that was lost; consume them first");
         }
         return RestJson.DONE;
     }

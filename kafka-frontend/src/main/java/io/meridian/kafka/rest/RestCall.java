@@ -88,6 +88,11 @@ final class RestCall {
         return routerSession.delivery();
     }
 
+    /** See {@link RequestSession#watchForReset}. */
+    CompletionStage<Boolean> watchForReset() {
+        return routerSession.watchForReset();
+    }
+
     TopicAdmin admin() {
         return new TopicAdmin(
                 session,

@@ -48,7 +48,8 @@ public final class RestGateway {
             .withHeader(
                     "access-control-allow-headers",
                     "authorization, content-type, upstash-encoding, kafka-enable-auto-commit,"
-                            + " kafka-auto-commit-interval, kafka-auto-offset-reset, kafka-session-timeout-ms, *");
+                            + " kafka-auto-commit-interval, kafka-auto-offset-reset, kafka-session-timeout-ms,"
+                            + " kafka-repeat-uncommitted, *");
 
     private final KafkaNode node;
     private final SharedBudget responseMemory;
