@@ -44,7 +44,7 @@ function Fields({ form, onChange, partitions, onPartitions, partitionsMin }: Fie
         <TextField
           label="Partitions"
           inputMode="numeric"
-          hint="Order holds within one. Adding more later changes where keys go."
+          hint="Records are ordered within a partition. Adding partitions later moves keys."
           value={partitions}
           error={isValid ? undefined : `Enter ${partitionsMin} or more.`}
           onChange={onPartitions}
@@ -57,7 +57,7 @@ function Fields({ form, onChange, partitions, onPartitions, partitionsMin }: Fie
         />
         {quantity("retentionTime", "Retention time", "7 d", "Such as 12 h, or unlimited. Older records are deleted.")}
         {quantity("retentionSize", "Retention size", "unlimited", "Of each partition, such as 500 MiB.")}
-        {quantity("batchSize", "Largest batch", "1 MiB", "A record must fit into one batch.")}
+        {quantity("batchSize", "Batch size limit", "1 MiB", "A record must fit into one batch.")}
       </div>
       <TextField
         label="Other configs"

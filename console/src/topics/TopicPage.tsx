@@ -109,7 +109,7 @@ function Details({ topic }: { topic: Topic }): ReactNode {
             ["Size", formatBytes(topic.current_storage)],
             ["Partitions", formatCount(topic.partitions)],
             ["Retention", retentionOf(topic)],
-            ["Largest batch", formatBytes(topic.max_message_size)],
+            ["Batch size limit", formatBytes(topic.max_message_size)],
           ]}
         />
       </Card>

@@ -41,7 +41,7 @@ public final class Producers {
     Optional<Producer.Batch> check(PartitionLog log, BatchHeader batch) {
         Producer known = tables.find(TopicTables.PRODUCERS, keyOf(log, batch)).orElse(null);
         if (known == null) {
-            state.requireMemory();
+            state.requireHeadroom();
             return Optional.empty();
         }
         if (batch.producerEpoch() < known.epoch()) {

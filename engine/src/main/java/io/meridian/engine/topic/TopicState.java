@@ -213,6 +213,13 @@ public final class TopicState {
         return keys.headroomBytes();
     }
 
+    /** Refuses a new producer only in an overdrawn database, because every restart of an application makes one. */
+    public void requireHeadroom() {
+        if (keys.isOverdrawn()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
     /** Refuses new rows in a full database. */
     public void requireMemory() {
         if (keys.isFull()) {

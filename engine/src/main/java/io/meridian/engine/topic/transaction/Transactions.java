@@ -57,7 +57,7 @@ final class Transactions {
         }
         Transaction known = ids.find(id).orElse(null);
         if (known == null) {
-            state.requireMemory();
+            state.requireHeadroom();
             return assign(id, newProducer(), current, timeoutMillis);
         }
         Owner owner = known.owner();

@@ -282,6 +282,13 @@ class TransactionsTest {
     }
 
     @Test
+    void aRestartedApplicationProducesToAFullDatabase() {
+        topics.redis.precedeWrites(new Section.Budget(0));
+
+        assertThat(new TestProducer(topics, "restarted").send(0)).isZero();
+    }
+
+    @Test
     void aTransactionEndsInAFullDatabaseAndOnAFullDisk() {
         TestProducer aborter = new TestProducer(topics, "aborter");
         aborter.send(1);
