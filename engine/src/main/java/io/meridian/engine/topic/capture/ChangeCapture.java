@@ -14,6 +14,12 @@ import java.util.function.LongConsumer;
  * replicated state. Needs the group's exclusive lock.
  */
 public final class ChangeCapture {
+    /**
+     * The limit for the changed keys of all feeds of a database; enough for 400,000 short ones. Changing it needs a
+     * feature level.
+     */
+    private static final long BYTES_MAX = 64 << 20;
+
     private final IntFunction<List<FeedChanges>> feedsOf;
     private final LongConsumer work;
     private final List<FeedChanges> changed = new ArrayList<>();
@@ -30,16 +36,30 @@ public final class ChangeCapture {
     /** Notes that a key was set, modified or removed. */
     public void changed(int database, int number, Bytes key, KeyEvent event) {
         List<FeedChanges> feeds = feedsOf.apply(database);
+        // The key may be a slice of an entry. All feeds share one copy.
+        Bytes copy = null;
         for (int i = 0; i < feeds.size(); i++) {
             FeedChanges changes = feeds.get(i);
             if (changes.feed().number() == number) {
                 work.accept(1 + changes.glob().workUnits(key));
                 if (changes.glob().matches(key)) {
                     enlist(changes);
-                    changes.add(key, event);
+                    copy = copy == null ? key.copy() : copy;
+                    changes.add(copy, event);
+                    if (bytesOf(feeds) > BYTES_MAX) {
+                        changes.resetTo(FeedChanges.Reset.OVERFLOW);
+                    }
                 }
             }
         }
+    }
+
+    private static long bytesOf(List<FeedChanges> feeds) {
+        long bytes = 0;
+        for (int i = 0; i < feeds.size(); i++) {
+            bytes += feeds.get(i).bytes();
+        }
+        return bytes;
     }
 
     /** Notes that all keys of a numbered database were removed or replaced. */

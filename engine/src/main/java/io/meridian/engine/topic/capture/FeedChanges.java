@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * database is in memory and has the same feeds, and is empty between commands.
  */
 public final class FeedChanges {
-    /** The limit for the changed keys; enough for 400,000 short ones. Changing it needs a feature level. */
-    private static final long BYTES_MAX = 64 << 20;
-
     private static final int KEY_OVERHEAD_BYTES = 128;
 
     private final int database;
@@ -67,6 +64,11 @@ public final class FeedChanges {
         return glob;
     }
 
+    /** The approximate size of the changed keys. */
+    long bytes() {
+        return bytes;
+    }
+
     boolean isEmpty() {
         return reset == null && keys.isEmpty();
     }
@@ -78,13 +80,8 @@ public final class FeedChanges {
         Set<KeyEvent> events = keys.get(key);
         if (events == null) {
             bytes += KEY_OVERHEAD_BYTES + key.length();
-            if (bytes > BYTES_MAX) {
-                resetTo(Reset.OVERFLOW);
-                return;
-            }
             events = new LinkedHashSet<>(2);
-            // Copied, because the key may be a slice of an entry.
-            keys.put(key.copy(), events);
+            keys.put(key, events);
         }
         if (event != KeyEvent.NONE) {
             // Last, so that the order tells how the key has ended up.
