@@ -65,6 +65,7 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
             case EntryWriter.EXPIRE_IN -> expireIn(in);
             case EntryWriter.WAKE -> new Section.Wake(database(in));
             case EntryWriter.EPOCH -> new Section.Epoch(in.varint());
+            case EntryWriter.DISK_FULL -> new Section.DiskFull();
             case EntryWriter.GENESIS -> new Section.Genesis(in.i64(), in.i64());
             case EntryWriter.LEGACY -> new Section.Legacy(in.u8() == 1);
             case EntryWriter.BUDGET -> {

@@ -30,6 +30,7 @@ import java.util.zip.CRC32C;
  *         | 14 limit:varint count:varint database:varint*           remove expired keys of these databases
  *         | 15 database:varint                                      writes to a database will follow
  *         | 16 number:varint                                        the group has been failed over
+ *         | 17                                                      the disk is full
  *         | 20 database:varint steps:varint overdrawn:u8          a database's step limit
  *         | 21 database:varint bytes:varint                         the limit of a database's hidden keys
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
@@ -55,6 +56,7 @@ public final class EntryWriter {
     static final int EXPIRE_IN = 14;
     static final int WAKE = 15;
     static final int EPOCH = 16;
+    static final int DISK_FULL = 17;
     static final int SCRIPT_LIMIT = 20;
     static final int HIDDEN_LIMIT = 21;
 
@@ -128,6 +130,7 @@ public final class EntryWriter {
                 out.u8(EPOCH);
                 out.varint(epoch.number());
             }
+            case Section.DiskFull _ -> out.u8(DISK_FULL);
             case Section.Genesis genesis -> {
                 out.u8(GENESIS);
                 out.i64(genesis.seed());

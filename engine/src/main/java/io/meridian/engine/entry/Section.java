@@ -48,6 +48,12 @@ public sealed interface Section {
      */
     record HiddenLimit(int database, long bytes) implements Section {}
 
+    /**
+     * Says that the leader refuses writes for lack of disk space. Keys still expire and may be deleted, so change feeds
+     * are suspended. It precedes the entry's other sections. Needs feature level 3.
+     */
+    record DiskFull() implements Section {}
+
     /** Marks a database as having evictable keys, so a script's overdraft can be recovered. Needs feature level 2. */
     record Evicting(int database) implements Section {}
 

@@ -79,6 +79,7 @@ public final class GroupKeys {
     private final Function<Effects.Name, @Nullable Value> valueOf = this::valueOf;
     private final ActiveExpiry activeExpiry = new ActiveExpiry(this);
     private final ChangeCapture capture = new ChangeCapture(this::runningFeeds, this::chargeWork);
+    private boolean isDiskFull;
     private final List<Publication.Result> published = new ArrayList<>();
 
     /** The state that all numbered databases of a group share. */
@@ -269,6 +270,16 @@ public final class GroupKeys {
         scriptWork.begin();
         effects.beginEntry();
         inPlace.beginMutation();
+        isDiskFull = false;
+    }
+
+    /** Notes that the leader lacked disk space when it proposed the current entry. */
+    public void markDiskFull() {
+        isDiskFull = true;
+    }
+
+    boolean isDiskFull() {
+        return isDiskFull;
     }
 
     /** Records the sizes that the entry has changed. */

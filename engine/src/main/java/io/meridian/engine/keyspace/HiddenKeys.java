@@ -231,6 +231,11 @@ final class HiddenKeys implements MeteredKeyspace {
     }
 
     @Override
+    public boolean isDiskFull() {
+        return version != 0 && group.isDiskFull();
+    }
+
+    @Override
     public boolean isOutOfTime() {
         return version != 0 && group.scriptWork().isExhausted();
     }

@@ -55,6 +55,9 @@ public interface HiddenKeyspace {
     /** How much these keys can grow before the database is overdrawn. It reflects the changes made so far. */
     long headroomBytes();
 
+    /** Whether the leader refuses writes for lack of disk space. Only a write can tell. */
+    boolean isDiskFull();
+
     /** Whether the database has used up its time budget, so that writes which can wait must be refused. */
     boolean isOutOfTime();
 

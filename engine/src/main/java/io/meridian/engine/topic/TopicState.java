@@ -220,6 +220,11 @@ public final class TopicState {
         }
     }
 
+    /** Whether the leader refuses writes for lack of disk space. Only a write can tell. */
+    public boolean isDiskFull() {
+        return keys.isDiskFull();
+    }
+
     /** Refuses new rows in a full database. */
     public void requireMemory() {
         if (keys.isFull()) {

@@ -57,6 +57,10 @@ public final class AdmissionQueue {
         allowsRemovals = exceptRemovals;
     }
 
+    boolean takesNoWrites() {
+        return noWrites != null;
+    }
+
     /**
      * Queues a batch and returns null, or returns why it is rejected.
      *

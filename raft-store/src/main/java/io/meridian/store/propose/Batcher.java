@@ -188,7 +188,7 @@ public final class Batcher {
     }
 
     /**
-     * Rejects batches with writes from now on, for the given reason; null admits them again.
+     * Rejects batches with writes from now on, for the given lack of disk space; null admits them again.
      *
      * @param allowsRemovals whether small batches that only remove data are still admitted
      */
@@ -441,6 +441,7 @@ public final class Batcher {
     private Proposal putInFlight(Proposal proposal) {
         proposal.proposedNanos = nodeClock.nanos();
         proposal.mayBeRefused = log.isDiskBehind();
+        proposal.isDiskFull = admission.takesNoWrites();
         inFlight.add(proposal);
         counters.proposals.increment();
         counters.batchCommands().add(proposal.commands);

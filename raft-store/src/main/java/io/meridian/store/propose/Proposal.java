@@ -93,6 +93,8 @@ public final class Proposal implements Closure {
     boolean hasForwarded;
     /** See {@link Batcher.Log#isDiskBehind}. */
     boolean mayBeRefused;
+    /** Whether the leader refuses writes for lack of disk space. */
+    public boolean isDiskFull;
 
     // Whether any batch is traced; only then are stage times measured.
     private boolean isTraced;

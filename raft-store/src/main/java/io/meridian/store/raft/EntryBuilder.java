@@ -61,6 +61,9 @@ public final class EntryBuilder {
     /** Builds the entry in a new array, because Raft retains it. */
     public Bytes build(Proposal proposal) {
         writer.begin(clock.millis(), random.nextLong());
+        if (proposal.isDiskFull && state.groupLevel() >= FeatureLevels.LEVEL_3) {
+            writer.add(new Section.DiskFull());
+        }
         for (Section section : proposal.sections) {
             // An Expire would wake every sleeping database that is due.
             boolean isBlanked = section instanceof Section.Expire && state.groupLevel() >= FeatureLevels.LEVEL_3;

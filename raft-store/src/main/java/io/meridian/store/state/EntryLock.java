@@ -77,6 +77,7 @@ final class EntryLock implements ReaderGate {
     void beforeSection(Section section) {
         boolean changesOnlyByItems = section instanceof Section.Writes
                 || section instanceof Section.Wake
+                || section instanceof Section.DiskFull
                 || section instanceof Section.Budget
                 || section instanceof Section.DatabaseBudget
                 || section instanceof Section.ScriptLimit

@@ -10,7 +10,7 @@ import io.meridian.engine.ordered.Table;
  * @param number the numbered database of the keys
  * @param pattern a glob pattern. It is not empty, and so never matches the empty key
  * @param limits the database's quotas as of the last maintenance, because the entry of a Redis write carries none
- * @param isSuspended whether changes are left out, because the database is far over its disk quota
+ * @param isSuspended whether changes are left out, because the disk is full or the database is far over its quota
  */
 public record ChangeFeed(
         String topic, int number, Bytes pattern, boolean hasValues, TopicLimits limits, boolean isSuspended) {

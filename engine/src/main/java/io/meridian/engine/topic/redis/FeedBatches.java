@@ -34,7 +34,7 @@ final class FeedBatches {
         this.feed = feed;
         this.topic = state.topics().require(Topic.Ref.of(feed.topic()));
         this.timestamp = state.nowMillis();
-        this.isSuspended = feed.isSuspended() || FeedRetention.isFarOverQuota(state);
+        this.isSuspended = feed.isSuspended() || FeedRetention.lacksSpace(state);
     }
 
     ChangeFeed feed() {

@@ -26,8 +26,10 @@ public final class FeedRetention implements TopicExtension {
     /** No feed is trimmed below the quota divided by this. The shares of all feeds together fit into the margin. */
     private static final int SHARE_DIVISOR = 20;
 
-    static boolean isFarOverQuota(TopicState state) {
-        return excessBytes(state) > Math.max(state.limits().diskBytes(), MARGIN_BYTES_MIN);
+    /** Whether feeds must be suspended: the disk is full, or the database is far over its quota. */
+    static boolean lacksSpace(TopicState state) {
+        return state.isDiskFull()
+                || excessBytes(state) > Math.max(state.limits().diskBytes(), MARGIN_BYTES_MIN);
     }
 
     static void suspend(TopicState state, String topic) {
@@ -53,7 +55,7 @@ public final class FeedRetention implements TopicExtension {
     /** Gives the feeds the current quotas, and resumes those that have room again. */
     @Override
     public void maintain(TopicState state) {
-        boolean hasRoom = !isFarOverQuota(state);
+        boolean hasRoom = !lacksSpace(state);
         for (Tables.Row<ChangeFeed> row :
                 state.tables().rows(ChangeFeed.TABLE, Key.ROOT).toList()) {
             ChangeFeed feed = row.value().with(state.limits(), row.value().isSuspended() && !hasRoom);
