@@ -242,6 +242,8 @@ final class ReplicaParts {
     /** Call it after Raft has stopped. */
     void closeSegments() {
         raft.guard().close();
+        // The node no longer needs space to replay this log.
+        var _ = applier.sinceSnapshot().reset(0);
         context.repair().close(desiredMembers().group(), repair);
         context.segments().close(desiredMembers().group(), segments);
     }

@@ -58,6 +58,11 @@ record ReplicaSegments(
     }
 
     @Override
+    public boolean hasSpaceFor(long bytes) throws IOException {
+        return disk.hasSpaceForRecords(bytes);
+    }
+
+    @Override
     public boolean awaitRetry(IOException failure) {
         stall.record(String.valueOf(failure.getMessage()));
         LockSupport.parkNanos(RETRY_NANOS);

@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
+import io.meridian.engine.topic.admin.Maintain;
+import io.meridian.engine.topic.model.Topic;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.SmallDisk;
@@ -56,6 +60,107 @@ final class SegmentPressureTest {
 
     private static void awaitStall(Store store) {
         eventually("the replica waits", () -> store.context().disk().isFull());
+    }
+
+    /** Makes a new change feed write this many MiB, with commands that take almost no log. */
+    private static void writeFeed(TopicCluster cluster, String topic, int mebibytes) {
+        TestClient client = new TestClient();
+        client.run(cluster.nodes, "SETRANGE %s %d x".formatted(topic, SmallDisk.MIB / 2));
+        assertThat(client.run(cluster.nodes, "TOPIC.FEED ADD %s %s WITHVALUES".formatted(topic, topic))
+                        .replies())
+                .containsExactly(Reply.OK);
+        for (int i = 0; i < 2 * mebibytes; i++) {
+            client.run(cluster.nodes, "SETBIT %s %d 1".formatted(topic, i));
+        }
+    }
+
+    @Test
+    void theRecordsOfAFeedCountTowardsTheNextSnapshot() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of())) {
+            cluster.nodes.tuning(
+                    cluster.nodes.tuning().withSnapshots(new SnapshotCadence(32 << 20, 1L << 30, 100, 3_600_000)));
+            cluster.restart("a");
+            Replica leader = cluster.nodes.leader();
+
+            writeFeed(cluster, "changes", 33);
+
+            eventually("a snapshot is saved", () -> leader.counters().snapshotsSaved() > 0);
+        }
+    }
+
+    @Test
+    void keysThatExpireOnAFullDiskSuspendTheirFeedsAndLeaveTheReserve() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("a"), 128);
+                TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of())) {
+            cluster.nodes.tuning(cluster.nodes.tuning().withFreeBytesMin(32 * SmallDisk.MIB));
+            cluster.restart("a");
+            TestClient client = new TestClient();
+            String[] expire = new String[100];
+            for (int i = 0; i < expire.length; i++) {
+                String key = i + "k".repeat(30_000);
+                client.run(cluster.nodes, "SET " + key + " v");
+                expire[i] = "PEXPIRE " + key + " 3000";
+            }
+            client.run(cluster.nodes, expire);
+            for (int i = 0; i < 16; i++) {
+                client.run(cluster.nodes, "TOPIC.FEED ADD changes" + i + " *");
+            }
+            Replica leader = cluster.nodes.leader();
+
+            disk.fill(28 * SmallDisk.MIB);
+            eventually("the keys have expired", () -> leader.expiredKeys() == expire.length);
+
+            assertThat(client.run(cluster.nodes, "DEL other").replies()).containsExactly(Reply.ZERO);
+            assertThat(cluster.segments()).isEmpty();
+        }
+    }
+
+    @Test
+    void aReplayFitsOnTheDiskAlthoughDeletedRecordsGaveTheirSpaceToOthers() throws Exception {
+        try (var _ = SmallDisk.mount(directory.resolve("a"), 384);
+                TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of())) {
+            cluster.nodes.tuning(cluster.nodes
+                    .tuning()
+                    .withFreeBytesMin(16 * SmallDisk.MIB)
+                    .withSnapshots(new SnapshotCadence(1L << 30, 1L << 30, 100, 3_600_000)));
+            cluster.restart("a");
+            writeFeed(cluster, "first", 250);
+            cluster.run(new DeleteTopic(Topic.Ref.of("first")));
+            cluster.run(new Maintain());
+            eventually(
+                    "the files are deleted", () -> cluster.folder("a").names().isEmpty());
+            writeFeed(cluster, "second", 250);
+
+            cluster.nodes.crash("a");
+            cluster.nodes.start("a");
+
+            eventually("the log is replayed", () -> {
+                assertThat(cluster.store("a").segments().stallReason()).isEmpty();
+                return cluster.nodes.replica("a").isServing();
+            });
+            cluster.awaitMissing("a");
+            assertThat(cluster.segments().getLast().endOffset()).isEqualTo(500);
+        }
+    }
+
+    @Test
+    void aFeedThatOutgrowsAFollowersDiskLeavesSpaceForElections() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 64);
+                TopicCluster cluster = new TopicCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.nodes.lead("a");
+            cluster.nodes.tuning(cluster.nodes.tuning().withFreeBytesMin(16 * SmallDisk.MIB));
+            cluster.restart("c");
+            cluster.awaitCaughtUp();
+            Path obstacle = block(cluster, "c");
+            writeFeed(cluster, "changes", 70);
+
+            Files.delete(obstacle);
+            eventually(
+                    "the replica waits for space",
+                    () -> cluster.store("c").segments().stallReason().orElse("").contains("space"));
+
+            assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(SmallDisk.MIB);
+        }
     }
 
     @Test

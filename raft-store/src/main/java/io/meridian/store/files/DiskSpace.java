@@ -28,11 +28,15 @@ public final class DiskSpace {
     /** More than a disk can write in a second. */
     private static final long AMPLE_BYTES = 16L << 30;
 
+    /** A write of this size is worth a look at the free space. */
+    private static final long LARGE_WRITE_BYTES = 256 << 10;
+
     // Looked up once, because the JDK reads the whole mount table for it.
     private final FileStore disk;
     private final long freeBytesMin;
     private final AtomicLong snapshotBytes = new AtomicLong();
     private final AtomicLong reservedBytes = new AtomicLong();
+    private final AtomicLong replayBytes = new AtomicLong();
     private final AtomicInteger stalledReplicas = new AtomicInteger();
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean isFull;
@@ -63,6 +67,19 @@ public final class DiskSpace {
     /** Adds to the space that accepted entries will take when they are applied. No further entry may use it. */
     public void reserve(long bytes) {
         reservedBytes.addAndGet(bytes);
+    }
+
+    /** Adds to the bytes of records that a restart would write to segments again. */
+    public void countReplayBytes(long change) {
+        replayBytes.addAndGet(change);
+    }
+
+    /**
+     * Whether a restart could write the records of all replicas' logs again. Those that were deleted since have given
+     * their space to others. They count twice, because more follow while a snapshot is saved.
+     */
+    public boolean hadSpaceForReplay() {
+        return hadSpaceFor(2 * replayBytes.get());
     }
 
     /** Whether a snapshot is being saved, so that much of its space will soon be free again. */
@@ -135,6 +152,11 @@ public final class DiskSpace {
     /** How much more space such a file needs, as of the last refresh. */
     public long bytesMissingAsLastResort(long bytes) {
         return Math.max(0, bytes + freeBytesMin / 8 - freeBytes);
+    }
+
+    /** Like {@link #hasSpaceAsLastResort}, but cheap enough for each write to a segment. */
+    public boolean hasSpaceForRecords(long bytes) throws IOException {
+        return (bytes < LARGE_WRITE_BYTES && !isShort()) || hasSpaceAsLastResort(bytes);
     }
 
     /** Whether a replica may accept this many bytes of entries from its leader. */

@@ -85,7 +85,7 @@ public final class Applier extends StateMachineAdapter {
     private final EffectListeners effectListeners;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable String explanation;
-    private final LogSinceSnapshot sinceSnapshot = new LogSinceSnapshot();
+    private final LogSinceSnapshot sinceSnapshot;
     private final DigestCoordinator digestCoordinator;
     private volatile long bytesInSnapshot;
     // The applied index when Raft was last restarted with the state kept, and how far Raft has replayed since.
@@ -117,6 +117,7 @@ public final class Applier extends StateMachineAdapter {
         this.counters = counters;
         state.inspect(held -> held.effects().countChangesIn(counters.unsavedChanges()));
         this.snapshots = snapshots;
+        this.sinceSnapshot = new LogSinceSnapshot(snapshots.disk());
         this.sleep = snapshots.sleep();
         this.segments = snapshots.segments().writer();
         this.afterEntry = sleep::afterEntry;

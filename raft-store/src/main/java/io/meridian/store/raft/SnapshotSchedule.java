@@ -225,7 +225,7 @@ public final class SnapshotSchedule {
         // A failed snapshot is retried after 30 s, unless much data was removed since. Otherwise at most one starts per
         // second, or without delay if disk space is short.
         boolean mayFailAgain = hasFailed && state.memoryBytes() >= failedBytes / 2;
-        long pauseMillis = mayFailAgain ? 30_000 : disk.isShort() && !lacksSpace ? 0 : 1_000;
+        long pauseMillis = mayFailAgain ? 30_000 : isShortOfSpace() && !lacksSpace ? 0 : 1_000;
         return state.failure() == null
                 && !state.isLoading()
                 && !applier.isReplaying()
@@ -244,7 +244,7 @@ public final class SnapshotSchedule {
     /** The log since the last snapshot. While the disk has space, records of topics may count for less. */
     private long weightedBytes() {
         LogSinceSnapshot since = applier.sinceSnapshot();
-        long recordBytes = disk.isShort() ? 0 : since.recordBytes();
+        long recordBytes = isShortOfSpace() ? 0 : since.recordBytes();
         return since.bytes()
                 - recordBytes
                 + cadence.weightOfRecords(recordBytes, files.newest().fileBytes());
@@ -256,6 +256,11 @@ public final class SnapshotSchedule {
                         || applier.sinceSnapshot().replayCostBytes()
                                 > cadence.logBytes(files.newest().fileBytes())
                         || sinceMillis > cadence.intervalMillis());
+    }
+
+    /** Whether the log must be kept short, to preserve space for writes or for the replay of its records. */
+    private boolean isShortOfSpace() {
+        return disk.isShort() || (applier.sinceSnapshot().recordBytes() > 0 && !disk.hadSpaceForReplay());
     }
 
     private boolean needsSpace() {
@@ -284,13 +289,13 @@ public final class SnapshotSchedule {
 
     private long dueBytes() {
         long newest = files.newest().fileBytes();
-        return disk.isShort() ? cadence.shortLogBytes(newest) : cadence.logBytes(newest);
+        return isShortOfSpace() ? cadence.shortLogBytes(newest) : cadence.logBytes(newest);
     }
 
     /** Whether the disk has space for more log than usual, and a restart would have time to replay it. */
     private boolean mayKeepMore() {
         LogSinceSnapshot since = applier.sinceSnapshot();
-        return !disk.isShort()
+        return !isShortOfSpace()
                 && Math.max(weightedBytes(), since.replayCostBytes())
                         < cadence.neededLogBytes(files.newest().fileBytes())
                 && disk.hadSpaceFor(2 * files.newest().fileBytes());

@@ -113,6 +113,7 @@ public final class SegmentAppender {
     private @Nullable IOException tryWrite(SegmentFile file, List<SegmentAppend> appends) {
         inProgress.begin();
         try {
+            requireSpace(file, appends);
             writeTo(file, appends);
             return null;
         } catch (IOException failed) {
@@ -120,6 +121,16 @@ public final class SegmentAppender {
                     files.disk().path(file.fileName()) + " cannot be written: " + failed.getMessage(), failed);
         } finally {
             inProgress.end();
+        }
+    }
+
+    /** Leaves the last space to Raft: a node that cannot record a vote does not start, and so cannot free any. */
+    private void requireSpace(SegmentFile file, List<SegmentAppend> appends) throws IOException {
+        long bytes = bytesOf(appends);
+        // A replay overwrites what the file already has.
+        long growth = Math.min(bytes, appends.getFirst().before().length() + bytes - file.size());
+        if (growth > 0 && !owner.hasSpaceFor(growth)) {
+            throw new IOException("too little space is left on the disk");
         }
     }
 

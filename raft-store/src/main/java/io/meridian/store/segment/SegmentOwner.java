@@ -30,6 +30,9 @@ public interface SegmentOwner {
 
     boolean isShortOfSpace();
 
+    /** Whether a file may grow by this many bytes. Applier thread only. */
+    boolean hasSpaceFor(long bytes) throws IOException;
+
     /** Pauses after a failed write; returns false if the replica is stopping. Applier thread only. */
     boolean awaitRetry(IOException failure);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.snapshot;
 
+import io.meridian.store.files.DiskSpace;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -14,6 +15,7 @@ public final class LogSinceSnapshot {
      */
     private static final int BYTES_PER_MICRO = 8;
 
+    private final DiskSpace disk;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong recordBytes = new AtomicLong();
     private final AtomicLong nanos = new AtomicLong();
@@ -21,6 +23,10 @@ public final class LogSinceSnapshot {
 
     /** The counts at the time a snapshot started. */
     public record Counted(long bytes, long recordBytes, long nanos, long peakBytes) {}
+
+    public LogSinceSnapshot(DiskSpace disk) {
+        this.disk = disk;
+    }
 
     /**
      * Counts an entry by its size and the CPU time that applying it took.
@@ -31,8 +37,11 @@ public final class LogSinceSnapshot {
     public void add(long entryBytes, long entryRecordBytes, long entryNanos, long memoryBytes) {
         peakBytes.accumulateAndGet(memoryBytes, Math::max);
         bytes.addAndGet(entryBytes);
-        recordBytes.addAndGet(entryRecordBytes);
         nanos.addAndGet(entryNanos);
+        if (entryRecordBytes > 0) {
+            recordBytes.addAndGet(entryRecordBytes);
+            disk.countReplayBytes(entryRecordBytes);
+        }
     }
 
     public long bytes() {
@@ -56,8 +65,10 @@ public final class LogSinceSnapshot {
 
     /** Restarts counting from a state of the given size, and returns the previous counts. */
     public Counted reset(long memoryBytes) {
-        return new Counted(
+        Counted before = new Counted(
                 bytes.getAndSet(0), recordBytes.getAndSet(0), nanos.getAndSet(0), peakBytes.getAndSet(memoryBytes));
+        disk.countReplayBytes(-before.recordBytes);
+        return before;
     }
 
     /** Adds back the counts of a failed snapshot. */

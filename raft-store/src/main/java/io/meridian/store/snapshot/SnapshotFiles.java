@@ -103,6 +103,10 @@ public final class SnapshotFiles {
         return sleep;
     }
 
+    public DiskSpace disk() {
+        return disk;
+    }
+
     public SegmentFolder segments() {
         return segments;
     }

@@ -48,6 +48,11 @@ public final class TestOwner implements SegmentOwner {
     }
 
     @Override
+    public boolean hasSpaceFor(long bytes) {
+        return true;
+    }
+
+    @Override
     public boolean awaitRetry(IOException failure) {
         return beforeRetry.getAsBoolean();
     }
