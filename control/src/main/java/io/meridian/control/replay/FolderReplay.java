@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.queue.LostCancels;
 import io.meridian.engine.family.queue.LostOperations;
 import io.meridian.engine.family.topic.LostTopicOperations;
@@ -173,6 +174,7 @@ final class FolderReplay {
                         .ifPresent(error -> tally.recordError(
                                 "write " + done.number() + " (" + nameOf(done.write()) + "): " + error.line()));
                 recordUnmatchedCancels(done, reply, tally);
+                recordPossibleDuplicates(done.write(), reply, tally);
                 replayed.recordReplayed(LostFolder.counterOf(done.write()), done.number());
             }
             try {
@@ -191,6 +193,17 @@ final class FolderReplay {
                 if (item instanceof Reply.Failure error && LostCancels.isUnmatched(error)) {
                     tally.unmatchedCancels.add("write " + done.number() + ": " + QueueError.reasonOf(error));
                 }
+            }
+        }
+    }
+
+    private static void recordPossibleDuplicates(LostWrite write, Reply reply, ReplayCounts tally) {
+        List<Transaction.Queued> lines = write.commands();
+        if (reply instanceof Reply.Array all && all.items().size() == lines.size()) {
+            for (int i = 0; i < lines.size(); i++) {
+                LostTopicOperations.duplicateWarningIn(
+                                lines.get(i).args(), all.items().get(i))
+                        .ifPresent(tally::recordPossibleDuplicate);
             }
         }
     }

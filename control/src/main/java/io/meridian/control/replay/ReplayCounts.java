@@ -2,12 +2,16 @@
 package io.meridian.control.replay;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The replay counters for one database in one folder. Not thread-safe. */
 final class ReplayCounts {
+    private static final int DUPLICATE_WARNINGS_MAX = 20;
+
     long writes;
     /** Replayed by earlier runs. */
     long replayedBefore;
@@ -34,6 +38,19 @@ final class ReplayCounts {
 
     /** The errors that say that a canceled message may be sent. Each needs the operator's action. */
     final List<String> unmatchedCancels = new ArrayList<>();
+
+    /** Batches of Kafka records that were appended although their producers may have resent them. */
+    long possibleDuplicates;
+
+    /** The first distinct warnings about those batches. */
+    final Set<String> duplicateWarnings = new LinkedHashSet<>();
+
+    void recordPossibleDuplicate(String warning) {
+        possibleDuplicates++;
+        if (duplicateWarnings.size() < DUPLICATE_WARNINGS_MAX) {
+            duplicateWarnings.add(warning);
+        }
+    }
 
     void recordError(String what) {
         if (errors++ == 0) {

@@ -215,6 +215,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                 } else if (tally.errors > 0) {
                     lines.add(database + ": the first error was at " + tally.firstError);
                 }
+                tally.duplicateWarnings.forEach(warning -> lines.add(database + ": " + warning));
             });
         }
         if (lines.size() > DATABASE_LINES_MAX) {
@@ -223,6 +224,11 @@ public final class ReplayOperation implements Operation, AutoCloseable {
             lines.add("and " + omitted + " more such lines: select a database with --database");
         }
         lines.addAll(unmatchedCancelsOf(folders));
+        long doubtful = sum(folders, tally -> tally.possibleDuplicates);
+        if (doubtful > 0) {
+            lines.add(
+                    doubtful + " batches of Kafka records were appended although their producers may have resent them");
+        }
         long watched = sum(folders, tally -> tally.skipped);
         if (watched > 0) {
             lines.add(watched + " transactions with WATCH are skipped: --include-watched replays them without "

@@ -82,7 +82,7 @@ public record Append(List<Batch> batches, String transactionalId)
         state.requireDisk(header.totalBytes());
         BatchHeader stored = log.append(batch.bytes);
         if (isIdempotent) {
-            state.producers().record(log, stored);
+            state.producers().record(log, batch, stored);
         }
         if (stored.isTransactional()) {
             transactions.record(log, stored);
@@ -90,7 +90,7 @@ public record Append(List<Batch> batches, String transactionalId)
         return resultOf(log, stored.baseOffset(), stored.maxTimestamp());
     }
 
-    private static BatchHeader headerOf(Bytes batch) {
+    static BatchHeader headerOf(Bytes batch) {
         try {
             BatchHeader header = BatchHeader.of(batch);
             if (header.totalBytes() != batch.length() || header.isControl()) {

@@ -5,6 +5,7 @@ import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.model.Producer;
+import io.meridian.engine.topic.model.ProducerHistory;
 import io.meridian.engine.topic.model.TopicError;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ public final class Producers {
     }
 
     /** Records a batch that has been appended. */
-    void record(PartitionLog log, BatchHeader batch) {
+    void record(PartitionLog log, Append.Batch sent, BatchHeader batch) {
         Key key = keyOf(log, batch);
         Producer known = tables.find(TopicTables.PRODUCERS, key).orElse(null);
         List<Producer.Batch> recent = new ArrayList<>(known == null ? List.of() : recentOf(known, batch));
@@ -83,7 +84,30 @@ public final class Producers {
             }
             tables.put(TopicTables.PRODUCERS_BY_AGE, Key.of(period).then(key), true);
         }
-        tables.put(TopicTables.PRODUCERS, key, new Producer(batch.producerEpoch(), recent, period));
+        // Transactional batches are never replayed.
+        ProducerHistory history = batch.isTransactional()
+                ? ProducerHistory.NONE
+                : (known == null ? ProducerHistory.NONE : known.history()).with(sent.bytes(), sent.minTimestamp());
+        tables.put(TopicTables.PRODUCERS, key, new Producer(batch.producerEpoch(), recent, period, history));
+    }
+
+    ProducerHistory historyOf(PartitionLog log, BatchHeader batch) {
+        return tables.find(TopicTables.PRODUCERS, keyOf(log, batch))
+                .map(Producer::history)
+                .orElse(ProducerHistory.NONE);
+    }
+
+    /** Replaces the history of a producer that the partition knows. */
+    void saveHistory(PartitionLog log, BatchHeader batch, ProducerHistory history) {
+        Key key = keyOf(log, batch);
+        Producer known = tables.get(TopicTables.PRODUCERS, key);
+        tables.put(TopicTables.PRODUCERS, key, new Producer(known.epoch(), known.recent(), known.period(), history));
+    }
+
+    /** Whether the row of a batch's producer may have expired, or have been evicted, since the batch was created. */
+    boolean mayHaveForgotten(BatchHeader batch) {
+        return state.totals().producers() >= ROWS_MAX
+                || batch.maxTimestamp() <= state.nowMillis() - EXPIRY_PERIODS * PERIOD_MILLIS;
     }
 
     /** Forgets producers that have not written for a day. */

@@ -86,6 +86,13 @@ public final class LostTopicOperations {
                         .isPresent();
     }
 
+    /** The warning in the reply to a replayed command, if it has appended records that may now be stored twice. */
+    public static Optional<String> duplicateWarningIn(Args line, Reply reply) {
+        return isOperation(line) && reply instanceof Reply.Bulk && operationIn(line) instanceof ReplayBatch replay
+                ? TopicCommands.resultOf(replay, reply)
+                : Optional.empty();
+    }
+
     /** Names a kept operation for an operator. */
     public static String nameOf(Args line) {
         return switch (operationIn(line)) {

@@ -9,7 +9,7 @@ import java.util.List;
  * @param recent its last batches, oldest first
  * @param period when it last wrote, as a number of {@code Producers.PERIOD_MILLIS}
  */
-public record Producer(int epoch, List<Batch> recent, long period) {
+public record Producer(int epoch, List<Batch> recent, long period, ProducerHistory history) {
     /** As many as a producer may have in flight. */
     public static final int RECENT_MAX = 5;
 

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
@@ -15,8 +16,11 @@ import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.group.CoordinatorOperations.ClaimGroups;
 import io.meridian.engine.topic.instance.AppendAll;
+import io.meridian.engine.topic.model.ProducerHistory;
 import io.meridian.engine.topic.model.TopicLimits;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +89,91 @@ class LostTopicOperationsTest {
         var _ = topics.run(append("y", 1, 1));
 
         assertThat(stored()).isEqualTo("xabcy");
+    }
+
+    @Test
+    void aBatchThatItsProducerHasResentInANewEpochIsNotStoredAgain() {
+        Append acknowledged = append("a", 0, 3);
+        topics.redis.pass(1);
+        Append inFlight = append("b", 0, 4);
+        var _ = topics.run(append("b", 1, 0));
+        produceMany(1, 1);
+        var _ = topics.run(append("y", 2, 0));
+
+        var _ = replay(acknowledged, inFlight, inFlight);
+
+        assertThat(stored()).isEqualTo("bxxxxxxya");
+    }
+
+    @Test
+    void aBatchThatItsProducerHasResentInTheSameEpochIsNotStoredAgain() {
+        var _ = topics.run(append("b", 0, 4));
+        produceMany(0, 5);
+
+        var _ = replay(append("a", 0, 3), append("b", 0, 4));
+
+        assertThat(stored()).isEqualTo("bxxxxxxa");
+    }
+
+    @Test
+    void aResentBatchStandsForOnlyOneOfSeveralEqualLostBatches() {
+        var _ = topics.run(append("b", 1, 0));
+
+        var _ = replay(append("b", 0, 3), append("b", 0, 4), append("b", 0, 3));
+
+        assertThat(stored()).isEqualTo("bb");
+    }
+
+    @Test
+    void recordsThatMayHaveBeenResentInOtherBatchesAreStoredWithAWarning() {
+        Append earlier = append("a", 0, 3);
+        topics.redis.pass(1);
+        var _ = topics.append("clicks", 0, topics.batch("b", "c").from(PRODUCER, 1, 0));
+
+        assertThat(warningOf(earlier)).isEmpty();
+        assertThat(warningOf(append("b", 0, 4)))
+                .get(STRING)
+                .startsWith("offsets 3 to 3 of partition 0 of topic clicks");
+        assertThat(stored()).isEqualTo("cab");
+    }
+
+    @Test
+    void theBatchesOfAProducerThatMayHaveBeenForgottenAreStoredWithAWarning() {
+        Append beforeManyEpochs = append("a", 0, 3);
+        Append ofYesterday = append("b", 3, 9);
+        for (int epoch = 1; epoch <= 3; epoch++) {
+            produceMany(epoch, 0);
+        }
+
+        assertThat(warningOf(beforeManyEpochs)).get(STRING).contains("no longer knows");
+        topics.redis.pass(TimeUnit.DAYS.toMillis(1));
+        assertThat(warningOf(ofYesterday)).get(STRING).contains("no longer knows");
+        assertThat(stored()).endsWith("xab");
+    }
+
+    @Test
+    void aLostBatchAfterTheSequenceHasWrappedIsNoDuplicate() {
+        Bytes nearlyAll =
+                topics.batch("a").from(PRODUCER, 0, Integer.MAX_VALUE - 1).build();
+        ProducerHistory history =
+                ProducerHistory.NONE.with(batch("clicks", "a", 0, 0).bytes(), 0).with(nearlyAll, 0);
+
+        assertThat(history.contains(BatchHeader.of(nearlyAll))).isTrue();
+        assertThat(history.contains(BatchHeader.of(batch("clicks", "b", 0, 1).bytes())))
+                .isFalse();
+    }
+
+    private Optional<String> warningOf(Append lost) {
+        return LostTopicOperations.duplicateWarningIn(
+                kept(lost).getFirst(), replay(lost).getFirst());
+    }
+
+    /** Produces more batches than a partition remembers for retries. */
+    private void produceMany(int producerEpoch, int firstSequence) {
+        topics.redis.pass(1);
+        for (int i = 0; i < 6; i++) {
+            var _ = topics.run(append("x", producerEpoch, firstSequence + i));
+        }
     }
 
     @Test
