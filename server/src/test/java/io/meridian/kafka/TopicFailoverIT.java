@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka;
 
+import static io.meridian.kafka.RelocatedTopic.NAME;
 import static io.meridian.kafka.RelocatedTopic.PARTITION;
 import static io.meridian.kafka.RelocatedTopic.assertValues;
 import static io.meridian.kafka.RelocatedTopic.poll;
@@ -9,6 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.Append;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
@@ -20,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -38,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 final class TopicFailoverIT {
     private static final String SETTINGS = "raft: {election: 700ms}\n";
+    private static final long PRODUCER = 7;
 
     @TempDir
     private Path folder;
@@ -99,25 +106,60 @@ final class TopicFailoverIT {
         }
     }
 
-    /** Region us is down while the database moves from ap to eu, and then takes over its old group. */
+    @Test
+    void theReplaySkipsAResentBatchAndWarnsOfOneThatMayHaveBeenResent() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            RelocatedTopic.create(cluster, "ap-1", Map.of());
+            long millis = System.currentTimeMillis();
+            append(cluster, "ap-1", batchOf(millis, "kept").from(PRODUCER, 0, 0));
+            assertValues(cluster, "eu-1", List.of("kept"));
+            cluster.cut("ap", "eu");
+            append(cluster, "ap-1", batchOf(millis + 1, "lost").from(PRODUCER, 0, 1));
+            append(cluster, "ap-1", batchOf(millis + 2, "resent").from(PRODUCER, 0, 2));
+            append(cluster, "ap-1", batchOf(millis + 3, "merged").from(PRODUCER, 0, 3));
+
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+            append(cluster, "eu-1", batchOf(millis + 2, "resent").from(PRODUCER, 1, 0));
+            append(cluster, "eu-1", batchOf(millis + 3, "merged", "new").from(PRODUCER, 1, 1));
+            cluster.endCuts();
+            Await.until(
+                    "the old leader has rejoined",
+                    () -> cluster.isServing("ap-1")
+                            && operator.post("eu-1", "doctor").body().contains("set-aside"));
+            cluster.awaitServing();
+
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2"))
+                    .contains("offsets 5 to 5 of partition 0 of topic clicks may be duplicates", "1 batches of Kafka");
+            assertValues(cluster, "eu-1", List.of("kept", "resent", "merged", "new", "lost", "merged"));
+        }
+    }
+
+    private static BatchBuilder batchOf(long millis, String... values) {
+        BatchBuilder batch = new BatchBuilder(millis);
+        Stream.of(values).map(Bytes::of).forEach(value -> batch.add(value, value, List.of()));
+        return batch;
+    }
+
+    private static void append(LocalCluster cluster, String node, BatchBuilder batch) {
+        Bytes bytes = batch.build();
+        Append append = new Append(List.of(
+                new Append.Batch(NAME, 0, bytes, false, BatchHeader.of(bytes).maxTimestamp())));
+        assertThat(HandlerPort.inSession(cluster, node, session -> session.write(append))
+                        .join()
+                        .getFirst()
+                        .refusal())
+                .isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theRecordsOfASourceThatMissedTheSwitchAreKeptAndTheEpochDoesNotFall(boolean isLogCompacted) throws Exception {
         ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS));
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
-            RelocatedTopic.create(cluster, "ap-1", Map.of());
-            KafkaClients clients = KafkaClients.of(cluster, "us-1");
-            try (KafkaProducer<String, String> producer = clients.producer()) {
-                send(producer, "early");
-            }
-            assertValues(cluster, "us-1", List.of("early"));
-            operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
-            cluster.stop("us-1");
-            operator.runUntilDone("ap-1", "move-database?pause-ms=20000&name=default&to=eu/0&run=1");
-            cluster.kill("ap-1", "eu-1");
-            cluster.start("us-1");
-            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+            missTheSwitch(cluster, operator);
             try (KafkaProducer<String, String> producer =
                     KafkaClients.of(cluster, "us-1").producer()) {
                 send(producer, "missed");
@@ -141,9 +183,82 @@ final class TopicFailoverIT {
                         .startsWith("{\"topic\":\"clicks\",\"partition\":0,\"baseOffset\":1,\"batchBase64\":");
             } else {
                 assertThat(operator.runUntilDone("us-1", "replay-lost?run=3")).contains("replayed 1 writes");
-                assertValues(cluster, "eu-1", List.of("early", "missed"));
+                assertValues(cluster, "eu-1", List.of("early", "new-1", "new-2", "missed"));
             }
         }
+    }
+
+    @Test
+    void consumersOfASourceThatMissedTheSwitchSkipNoRecord() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            missTheSwitch(cluster, operator);
+            KafkaClients clients = KafkaClients.of(cluster, "us-1");
+            KafkaRest rest = KafkaRest.of(cluster, "us-1").fromEarliest();
+            try (KafkaProducer<String, String> producer = clients.producer();
+                    KafkaConsumer<String, String> consumer =
+                            clients.with("auto.offset.reset", "none").consumer()) {
+                send(producer, "missed");
+                consumer.assign(List.of(PARTITION));
+                consumer.seek(PARTITION, 0);
+                assertThat(poll(consumer, 2)).containsExactly("early", "missed");
+                assertThat(rest.consumeAtLeast(2, "rest/i", NAME)).containsExactly("early", "missed");
+                int seen = cluster.replica("us-1", "ap").moveSource().topics(0).epoch();
+
+                cluster.start("eu-1");
+                Await.until(
+                        "the new owner has raised its epoch",
+                        () -> cluster.replica("eu-1", "eu")
+                                        .moveSource()
+                                        .topics(0)
+                                        .epoch()
+                                > seen);
+
+                assertThatThrownBy(() -> poll(consumer, 1))
+                        .isInstanceOfSatisfying(
+                                LogTruncationException.class,
+                                truncated -> assertThat(
+                                                truncated.divergentOffsets().values())
+                                        .map(OffsetAndMetadata::offset)
+                                        .containsExactly(1L));
+                assertThat(rest.consumeAtLeast(3, "rest/i", NAME)).containsExactly("early", "new-1", "new-2");
+
+                // A consumer's commit may arrive before the consumer has noticed the truncation.
+                try (Admin admin = clients.admin()) {
+                    admin.alterConsumerGroupOffsets(
+                                    "late", Map.of(PARTITION, new OffsetAndMetadata(2, Optional.of(seen), "")))
+                            .all()
+                            .get();
+                }
+                assertThat(rest.committed("late/i", NAME, 0)).isEqualTo(1);
+                assertThat(rest.consumeAtLeast(2, "late/i", NAME)).containsExactly("new-1", "new-2");
+            }
+        }
+    }
+
+    /**
+     * Region us is down while the database moves from ap to eu, and then takes over its old group. Both groups have the
+     * record "early". Only the new one, which is left down, has "new-1" and "new-2".
+     */
+    private static void missTheSwitch(LocalCluster cluster, Operator operator) throws Exception {
+        RelocatedTopic.create(cluster, "ap-1", Map.of());
+        try (KafkaProducer<String, String> producer =
+                KafkaClients.of(cluster, "us-1").producer()) {
+            send(producer, "early");
+        }
+        assertValues(cluster, "us-1", List.of("early"));
+        operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
+        cluster.stop("us-1");
+        try (KafkaProducer<String, String> producer =
+                KafkaClients.of(cluster, "ap-1").producer()) {
+            send(producer, "new-1");
+            operator.runUntilDone("ap-1", "move-database?pause-ms=20000&name=default&to=eu/0&run=1");
+            send(producer, "new-2");
+        }
+        cluster.kill("ap-1", "eu-1");
+        cluster.start("us-1");
+        operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
     }
 
     private static boolean snapshot(Replica replica) {

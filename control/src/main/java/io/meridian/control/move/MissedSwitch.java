@@ -20,7 +20,7 @@ import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.rdb.RdbFile;
-import io.meridian.engine.topic.RaiseEpoch;
+import io.meridian.engine.topic.RecordDivergence;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.metadata.GroupId;
 import io.meridian.router.route.InternalProposer;
@@ -108,15 +108,31 @@ record MissedSwitch(
         }
         if (hasLeft(Bytes.EMPTY, ownership)
                 && replica.moveSource().topics(partition.database()).topics() > 0) {
-            raiseLeaderEpoch(partition.database());
+            reportDivergence(replica, partition);
         }
         LateFence.clearMark(steps);
     }
 
-    /** Kafka clients have seen the epoch of the group's failover, and would ignore the new owner's lower one. */
-    private void raiseLeaderEpoch(int database) throws InterruptedException {
+    /**
+     * Tells the new owner which offsets this group has assigned to other records. That also raises its leader epoch:
+     * Kafka clients have seen the epoch of this group's failover, and would ignore a lower one.
+     */
+    private void reportDivergence(Replica replica, Partition partition) throws InterruptedException {
+        OldEpochs epochs;
+        try (DatabaseWalk walk = walkOf(replica, partition)) {
+            epochs = new OldEpochs(walk);
+        } catch (IllegalStateException interrupted) {
+            throw MoveException.retryable(
+                    "the leader epochs of group " + partition.group() + " were not read: " + interrupted.getMessage());
+        }
+        int currentEpoch = replica.moveSource().topics(partition.database()).epoch();
+        for (RecordDivergence operation : epochs.toOperations(currentEpoch)) {
+            proposeToOwner(partition.database(), TopicCommands.lineOf(operation, TopicLimits.DEFAULT));
+        }
+    }
+
+    private void proposeToOwner(int database, Args line) throws InterruptedException {
         String main = layouts.now(database).main();
-        Args line = TopicCommands.lineOf(new RaiseEpoch(), TopicLimits.DEFAULT);
         try {
             Reply reply =
                     proposer.run(main, database, List.of(line), Long.MAX_VALUE).reply();

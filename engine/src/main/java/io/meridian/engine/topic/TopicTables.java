@@ -19,7 +19,7 @@ public final class TopicTables {
     public static final Table<String> NAMES = Table.of(131, String.class);
 
     /** By topic number and partition. A partition without a row has never had a record. */
-    static final Table<Partition> PARTITIONS = Table.of(132, Partition.class);
+    public static final Table<Partition> PARTITIONS = Table.of(132, Partition.class);
 
     /** By topic number, partition and producer id. */
     static final Table<Producer> PRODUCERS = Table.of(133, Producer.class);

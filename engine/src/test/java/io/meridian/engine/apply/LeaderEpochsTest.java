@@ -16,10 +16,12 @@ import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.RaiseEpoch;
+import io.meridian.engine.topic.RecordDivergence;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Partition.EpochStart;
 import io.meridian.engine.topic.model.TopicLimits;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The leader epoch of topics rises wherever offsets may be used again, and never falls. */
@@ -122,6 +124,26 @@ class LeaderEpochsTest {
         assertThat(topics.log("clicks", 0).partition().epochs())
                 .hasSize(Partition.EPOCHS_MAX)
                 .endsWith(new EpochStart(epochOf(topics), Partition.EPOCHS_MAX));
+    }
+
+    @Test
+    void allEpochsOfACopyThatKeptServingEndWhereItDiverged() {
+        var _ = topics.append("clicks", 0, topics.batch("b", "c"));
+        int latest = 2_000_000_000;
+        List<EpochStart> epochs = List.of(new EpochStart(0, 0), new EpochStart(5, 1), new EpochStart(latest, 2));
+        List<RecordDivergence.Copy> copies = List.of(
+                new RecordDivergence.Copy("clicks", 0, epochs),
+                new RecordDivergence.Copy("clicks", 1, epochs),
+                new RecordDivergence.Copy("unknown", 0, epochs));
+
+        var _ = topics.run(new RecordDivergence(latest, copies, false));
+        assertThat(epochOf(topics)).isZero();
+        var _ = topics.run(new RecordDivergence(latest, copies, true));
+        var _ = topics.append("clicks", 0, topics.batch("d"));
+
+        assertThat(epochOf(topics)).isGreaterThan(latest);
+        assertThat(topics.log("clicks", 0).partition().divergences())
+                .containsExactly(new EpochStart(5, 1), new EpochStart(latest, 1));
     }
 
     @Test

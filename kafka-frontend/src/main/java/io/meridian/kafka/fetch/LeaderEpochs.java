@@ -26,6 +26,12 @@ final class LeaderEpochs {
         if (requested < 0 || requested > bounds.epoch()) {
             return End.UNKNOWN;
         }
+        End end = endInOwnHistory(requested, bounds);
+        long shared = bounds.partition().beforeDivergence(requested, end.offset());
+        return shared < end.offset() ? new End(requested, shared) : end;
+    }
+
+    private static End endInOwnHistory(int requested, ReadBounds.Result bounds) {
         int epoch = requested;
         for (Partition.EpochStart start : bounds.partition().epochs()) {
             if (start.epoch() > requested) {

@@ -11,6 +11,7 @@ import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.ReadTopics;
+import io.meridian.engine.topic.RecordDivergence;
 import io.meridian.engine.topic.ReplayBatch;
 import io.meridian.engine.topic.TopicExtension;
 import io.meridian.engine.topic.TopicOperation;
@@ -49,7 +50,11 @@ public final class TopicOperations {
                     List.of(Append.class, ReadPartitions.class, ReadBounds.class, FindSegment.class),
 
                     // Failovers and restores.
-                    List.of(RaiseEpoch.class, ReplayBatch.class, LostTopicOperations.UnreplayableChange.class),
+                    List.of(
+                            RaiseEpoch.class,
+                            RecordDivergence.class,
+                            ReplayBatch.class,
+                            LostTopicOperations.UnreplayableChange.class),
 
                     // Administration and retention.
                     List.of(ReadTopics.class, EnsureTopic.class, Maintain.class),

@@ -56,8 +56,11 @@ public record ReadOffsets(String group, Optional<List<Wanted>> wanted)
         return positions;
     }
 
-    private Position positionOf(TopicState state, Topic topic, int partition, Optional<CommittedOffset> committed) {
+    private Position positionOf(TopicState state, Topic topic, int partition, Optional<CommittedOffset> stored) {
         Partition range = state.log(topic, partition).partition();
+        // Not when it is stored, because the commit may arrive before the divergence is known.
+        Optional<CommittedOffset> committed = stored.map(each -> new CommittedOffset(
+                range.beforeDivergence(each.leaderEpoch(), each.offset()), each.leaderEpoch(), each.metadata()));
         long next =
                 Math.clamp(committed.map(CommittedOffset::offset).orElse(0L), range.startOffset(), range.endOffset());
         boolean isPending = PendingOffsets.of(state)
