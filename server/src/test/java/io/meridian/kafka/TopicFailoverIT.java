@@ -205,6 +205,9 @@ final class TopicFailoverIT {
                 assertThat(poll(consumer, 2)).containsExactly("early", "missed");
                 assertThat(rest.consumeAtLeast(2, "rest/i", NAME)).containsExactly("early", "missed");
                 int seen = cluster.replica("us-1", "ap").moveSource().topics(0).epoch();
+                String position = "{'topic':'clicks','partition':0,'offset':%d,'leaderEpoch':" + seen + "}";
+                assertThat(rest.post("/fetch", position.formatted(1)).each("leaderEpoch"))
+                        .containsExactly(Integer.toString(seen));
 
                 cluster.start("eu-1");
                 Await.until(
@@ -223,6 +226,10 @@ final class TopicFailoverIT {
                                         .map(OffsetAndMetadata::offset)
                                         .containsExactly(1L));
                 assertThat(rest.consumeAtLeast(3, "rest/i", NAME)).containsExactly("early", "new-1", "new-2");
+                rest.post("/fetch", position.formatted(2)).assertError(409, "read again from offset 1");
+                rest.post("/commit/rest/i", position.formatted(2)).assertError(409, "read again from offset 1");
+                assertThat(rest.post("/fetch", position.formatted(1)).each("value"))
+                        .startsWith("new-1");
 
                 // A consumer's commit may arrive before the consumer has noticed the truncation.
                 try (Admin admin = clients.admin()) {

@@ -10,6 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param nextOffset where to go on; it also passes markers and aborted records
  * @param endOffset the end at the fetch's isolation level
+ * @param leaderEpoch the current one of the replica that was read
  */
 public record FetchedRecords(
-        Errors error, List<TopicRecord> records, long nextOffset, long startOffset, long endOffset) {}
+        Errors error, List<TopicRecord> records, long nextOffset, long startOffset, long endOffset, int leaderEpoch) {}

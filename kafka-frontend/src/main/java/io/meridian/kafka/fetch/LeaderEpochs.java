@@ -6,11 +6,11 @@ import io.meridian.engine.topic.model.Partition;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Kafka's rules for leader epochs (KIP-320), by which a consumer notices that a failover has removed records. */
-final class LeaderEpochs {
+public final class LeaderEpochs {
     private LeaderEpochs() {}
 
     /** The last epoch up to a requested one, and the offset after its last record. */
-    record End(int epoch, long offset) {
+    public record End(int epoch, long offset) {
         static final End UNKNOWN = new End(-1, -1);
     }
 
@@ -22,7 +22,7 @@ final class LeaderEpochs {
         return assumed < current ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
     }
 
-    static End endOf(int requested, ReadBounds.Result bounds) {
+    public static End endOf(int requested, ReadBounds.Result bounds) {
         if (requested < 0 || requested > bounds.epoch()) {
             return End.UNKNOWN;
         }

@@ -66,7 +66,8 @@ public record RecordFetcher(TopicSession session, FetchMemory memory) {
                         : decode(batch, nextOffset, records).orElse(header.endOffset());
             }
             long endOffset = isCommittedOnly ? state.stableOffset() : state.endOffset();
-            return new FetchedRecords(fetched.error(), records, nextOffset, state.startOffset(), endOffset);
+            return new FetchedRecords(
+                    fetched.error(), records, nextOffset, state.startOffset(), endOffset, state.epoch());
         }
 
         /** Adds a batch's records from an offset on. Returns the offset of the first one that did not fit, if any. */

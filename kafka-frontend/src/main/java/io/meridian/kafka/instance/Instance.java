@@ -2,6 +2,7 @@
 package io.meridian.kafka.instance;
 
 import io.meridian.engine.CommandException;
+import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.instance.ConsumerInstance;
 import io.meridian.engine.topic.instance.InstanceOperations;
@@ -66,6 +67,9 @@ final class Instance {
 
     /** A partition that cannot be read, because it has no valid offset and the policy forbids a reset. */
     private Optional<PartitionOffset> withoutOffset = Optional.empty();
+
+    /** The database's leader epoch when it was last read, or -1. */
+    private int leaderEpoch = -1;
 
     private boolean wantsMembership = true;
 
@@ -182,14 +186,28 @@ final class Instance {
         return advances.stream()
                         .allMatch(advance -> positions.isAt(advance.from())
                                 && !revoked.contains(advance.from().ref()))
+                && advances.stream().allMatch(this::isOfCurrentEpoch)
                 && claim.tryBegin(id);
     }
 
     boolean settle(long id, List<Advance> delivered) {
-        delivered.forEach(positions::advance);
+        delivered.stream().filter(this::isOfCurrentEpoch).forEach(positions::advance);
         claim.end(id);
         save();
         return true;
+    }
+
+    /** Records of another leader epoch may come from a copy that has diverged, and must not move a position. */
+    private boolean isOfCurrentEpoch(Advance advance) {
+        if (advance.leaderEpoch() != leaderEpoch) {
+            ReadBounds.Wanted partition = new ReadBounds.Wanted(
+                    advance.from().topic().name(), advance.from().partition());
+            leaderEpoch = leadership
+                    .run(new ReadBounds(List.of(partition)))
+                    .getFirst()
+                    .epoch();
+        }
+        return advance.leaderEpoch() == leaderEpoch;
     }
 
     void rewind(List<Advance> lost) {

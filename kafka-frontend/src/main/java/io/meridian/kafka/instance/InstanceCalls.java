@@ -21,8 +21,8 @@ import java.util.Optional;
 public final class InstanceCalls {
     private InstanceCalls() {}
 
-    /** The records of a partition from a position up to the offset that follows them. */
-    public record Advance(PartitionOffset from, long nextOffset) {}
+    /** The records of a partition from a position up to the offset that follows them, as read in a leader epoch. */
+    public record Advance(PartitionOffset from, long nextOffset, int leaderEpoch) {}
 
     /**
      * Creates an instance unless it exists, and returns the positions from which it may read now.

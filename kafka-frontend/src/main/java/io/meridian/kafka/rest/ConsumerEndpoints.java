@@ -115,8 +115,9 @@ record ConsumerEndpoints(InstanceService instances) {
     Response commit(RestCall call) {
         Name name = nameOf(call);
         TopicRights rights = call.session().rights();
+        List<JsonInput> items = call.body().items();
         List<PartitionOffset> offsets =
-                call.body().items().stream().map(JsonInput::partitionOffset).toList();
+                items.stream().map(JsonInput::partitionOffset).toList();
         if (offsets.isEmpty()) {
             meter(call);
             offsets = instances.call(call.database(), new InstanceCalls.ReadPositions(name));
@@ -131,6 +132,7 @@ record ConsumerEndpoints(InstanceService instances) {
                             .map(each -> new TopicPartition(each.topic().name(), each.partition()))
                             .toList(),
                     rights::mayConsume);
+            TruncationCheck.of(items).run(call);
         }
         if (!offsets.isEmpty() && !instances.call(call.database(), new InstanceCalls.Commit(name, offsets))) {
             throw new HttpException(

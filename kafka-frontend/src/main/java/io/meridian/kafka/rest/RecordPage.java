@@ -62,7 +62,9 @@ record RecordPage(List<PartitionOffset> positions, List<FetchedRecords> results)
                 .filter(i -> results.get(i).error() == Errors.NONE
                         && results.get(i).nextOffset() > positions.get(i).offset())
                 .mapToObj(i -> new InstanceCalls.Advance(
-                        positions.get(i), results.get(i).nextOffset()))
+                        positions.get(i),
+                        results.get(i).nextOffset(),
+                        results.get(i).leaderEpoch()))
                 .toList();
     }
 
@@ -108,17 +110,21 @@ record RecordPage(List<PartitionOffset> positions, List<FetchedRecords> results)
             out.writeStartArray();
             for (int i = 0; i < results.size(); i++) {
                 for (TopicRecord record : results.get(i).records()) {
-                    write(out, positions.get(i), record, encoding);
+                    write(out, positions.get(i), results.get(i).leaderEpoch(), record, encoding);
                 }
             }
             out.writeEndArray();
         });
     }
 
-    private static void write(JsonGenerator out, PartitionOffset from, TopicRecord record, RecordEncoding encoding)
+    private static void write(
+            JsonGenerator out, PartitionOffset from, int leaderEpoch, TopicRecord record, RecordEncoding encoding)
             throws IOException {
         out.writeStartObject();
         RestJson.writeOffset(out, from.topic().name(), from.partition(), record.offset());
+        if (leaderEpoch > 0) {
+            out.writeNumberField(TruncationCheck.FIELD, leaderEpoch);
+        }
         out.writeNumberField("timestamp", record.timestamp());
         encoding.write(out, "key", record.key());
         encoding.write(out, "value", record.value());

@@ -20,12 +20,13 @@ final class TopicEndpoints {
     static Response fetch(RestCall call) {
         RecordEncoding encoding = call.encoding();
         JsonInput body = call.body();
-        List<PartitionOffset> positions = Stream.concat(
+        List<JsonInput> items = Stream.concat(
                         body.get("topic").isAbsent() ? Stream.empty() : Stream.of(body),
                         body.get("topicPartitionOffsets").items().stream())
-                .map(JsonInput::partitionOffset)
-                .distinct()
                 .toList();
+        TruncationCheck truncation = TruncationCheck.of(items);
+        List<PartitionOffset> positions =
+                items.stream().map(JsonInput::partitionOffset).distinct().toList();
         if (positions.isEmpty()) {
             throw HttpException.badRequest("expected 'topic', 'partition' and 'offset', or 'topicPartitionOffsets'");
         }
@@ -33,6 +34,8 @@ final class TopicEndpoints {
         while (true) {
             RecordPage page = RecordPage.read(
                     call, positions, Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
+            // After the read, during which the database may have changed its group.
+            truncation.run(call);
             page.throwIf(call, _ -> true);
             if (page.hasRecords() || page.advances().isEmpty() || !call.mayWait()) {
                 page.countConsumed(call.session());
