@@ -17,7 +17,6 @@ import io.meridian.store.log.LogRecord;
 import io.meridian.store.logstorage.LogEntryCodec;
 import io.meridian.store.raft.RaftMember;
 import io.meridian.store.raft.SnapshotSchedule;
-import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.SnapshotFiles;
@@ -62,7 +61,7 @@ public final class ReplicaSource implements Source {
     private final RaftMember raft;
     private final ReplicaFolder folder;
     private final DiskSpace disk;
-    private final NodeSegments segments;
+    private final StoreContext context;
 
     ReplicaSource(
             Replica replica,
@@ -77,7 +76,7 @@ public final class ReplicaSource implements Source {
         this.raft = raft;
         this.folder = folder;
         this.disk = context.disk();
-        this.segments = context.segments();
+        this.context = context;
         this.nodeClock = context.clock();
     }
 
@@ -139,9 +138,10 @@ public final class ReplicaSource implements Source {
 
     @Override
     public HeldSegments holdSegments() throws IOException {
-        SegmentFolder files = segments.folder(replica.group())
+        SegmentFolder files = context.segments()
+                .folder(replica.group())
                 .orElseThrow(() -> new IOException("the replica on this node has been closed"));
-        return new ReplicaHeldSegments(replica.group(), files, segments, disk);
+        return new ReplicaHeldSegments(replica, files, context);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.meridian.store;
 
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.segment.Segment;
@@ -13,7 +12,6 @@ import io.meridian.store.backup.BackupPolicy;
 import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.GroupBackups;
 import io.meridian.store.backup.GroupFiles;
-import io.meridian.store.backup.Inventory;
 import io.meridian.store.backup.ProgressListener;
 import io.meridian.store.backup.RecoveredSleepers.Scratch;
 import io.meridian.store.backup.Recovery;
@@ -62,6 +60,7 @@ final class ReplicaBackupTest {
             Path file = cluster.file("a", segment);
             byName.put(file.getFileName(), Files.readAllBytes(file));
         }
+        assertThat(byName).hasSize(3);
         return byName;
     }
 
@@ -76,7 +75,6 @@ final class ReplicaBackupTest {
                 Scratch.in(directory))) {
             recovered.segments().writeTo(restored, recovered.state(), ProgressListener.NONE);
         }
-        assertThat(expected).hasSize(3);
         expected.forEach((name, content) -> assertThat(restored.resolve(name)).hasBinaryContent(content));
     }
 
@@ -118,14 +116,18 @@ final class ReplicaBackupTest {
     }
 
     @Test
-    void aBackupFailsIfNoNodeHasASegment() throws Exception {
+    void aBackupLeavesOutASegmentThatNoNodeHas() throws Exception {
         try (TopicCluster cluster = withThreeSegments()) {
             damage(cluster.file("a", cluster.segments().get(1)));
             damage(cluster.file("b", cluster.segments().get(1)));
 
-            assertThatThrownBy(() -> backUp(cluster, ProgressListener.NONE))
-                    .hasMessageContainingAll("database 0", "offsets 2 to 3", "DeleteRecords");
-            assertThat(Inventory.read(files()).coverages()).isEmpty();
+            Map<Path, byte[]> expected = contents(cluster);
+            expected.remove(cluster.file("a", cluster.segments().get(1)).getFileName());
+
+            Backup backup = backUp(cluster, ProgressListener.NONE);
+
+            assertThat(backup.lostSegments().describe()).contains("offsets 2 to 3 of database 0");
+            assertRestores(backup, expected);
         }
     }
 }

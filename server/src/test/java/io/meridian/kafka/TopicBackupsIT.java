@@ -11,17 +11,20 @@ import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.store.Replica;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -197,6 +200,75 @@ final class TopicBackupsIT {
     }
 
     @Test
+    void aSegmentThatEveryReplicaLacksIsLeftOutAndReported() throws Exception {
+        ClusterPlan plan = plan(ClusterPlan.oneRegion(3));
+        String lost = "offsets 0 to 2 of database 0";
+        List<String> expected;
+        Tenant shop;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            KafkaFixture.awaitTopics(cluster, NODE);
+            backUpGroups(cluster);
+            shop = new Tenants(cluster).create(NODE, "shop");
+            createTopic(clientsOf(cluster, NODE, shop));
+            var _ = produce(clientsOf(cluster, NODE, shop), "intact", 1);
+            createTopic(KafkaClients.of(cluster, NODE));
+            expected = produce(KafkaClients.of(cluster, NODE), "saved", 4).subList(3, 4);
+            for (String node : plan.nodes()) {
+                damageFirstSegment(cluster, node);
+            }
+
+            cluster.stop("us-3");
+            Await.until(
+                    "the backup fails, because the stopped node may have the segment",
+                    () -> admin(cluster, "backup").contains("a segment of database 0 cannot be read"));
+            cluster.start("us-3");
+            backUpGroups(cluster);
+
+            assertThat(admin(cluster, "backup")).contains(lost);
+            Path config = Files.writeString(folder.resolve("old.yaml"), cluster.configuration(NODE));
+            assertThat(run("backups", "--config", config.toString())).contains(lost);
+            assertThat(run("check-backup", "--config", config.toString()))
+                    .contains(lost)
+                    .endsWith("status 65");
+        }
+
+        try (LocalCluster cluster = restore(plan, List.of("restore"), lost)) {
+            new Tenants(cluster).awaitServed(NODE, shop);
+            assertThat(consume(clientsOf(cluster, NODE, shop))).containsExactly("intact0");
+            KafkaClients clients = KafkaClients.of(cluster, NODE);
+            expected = concat(expected, produce(clients, "later", 1));
+            try (KafkaConsumer<String, String> consumer = clients.consumer()) {
+                consumer.assign(List.of(CLICKS));
+                consumer.seek(CLICKS, 0);
+                assertThatThrownBy(() -> readToEnd(consumer)).hasMessageContaining("corrupt message");
+                consumer.seek(CLICKS, 3);
+                assertThat(readToEnd(consumer)).isEqualTo(expected);
+            }
+            backUpGroups(cluster);
+            assertThat(admin(cluster, "backup")).contains(lost);
+        }
+    }
+
+    /** Damages the only full segment. The snapshot keeps a restart from writing it again from the log. */
+    private void damageFirstSegment(LocalCluster cluster, String node) throws IOException {
+        Replica replica = cluster.replica(node, "us");
+        long index = cluster.replica(cluster.awaitLeader("us"), "us").appliedIndex();
+        Await.until(node + " has all records", () -> replica.appliedIndex() >= index);
+        Await.until(node + " has a snapshot", () -> {
+            CompletableFuture<Boolean> isSaved = new CompletableFuture<>();
+            replica.snapshot(isSaved::complete);
+            return isSaved.join();
+        });
+        try (Stream<Path> files = Files.walk(folder.resolve("old").resolve(node))) {
+            Path full = files.filter(file -> file.getFileName().toString().startsWith("db-0-"))
+                    .filter(file -> file.toFile().length() > 3L * PADDING.length())
+                    .findFirst()
+                    .orElseThrow();
+            Files.write(full, new byte[1_000], StandardOpenOption.WRITE);
+        }
+    }
+
+    @Test
     void aDatabaseReturnsToItsBackupWhileItsClientsRun() throws Exception {
         ClusterPlan plan = plan(ClusterPlan.oneRegion(2));
         Tenant shop;
@@ -320,12 +392,18 @@ final class TopicBackupsIT {
     }
 
     private LocalCluster restore(ClusterPlan plan) throws Exception {
+        return restore(plan, List.of("check-backup", "restore"), "us/0");
+    }
+
+    /** Runs commands on each node of a new cluster, expects a text in their output, and starts the nodes. */
+    private LocalCluster restore(ClusterPlan plan, List<String> commands, String output) throws Exception {
         LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of());
         try {
             for (String node : plan.nodes()) {
                 Path config = Files.writeString(folder.resolve(node + ".yaml"), cluster.configuration(node));
-                for (String command : List.of("check-backup", "restore")) {
+                for (String command : commands) {
                     assertThat(run(command, "--config", config.toString(), "--from-cluster", "test"))
+                            .contains(output)
                             .endsWith("status 0");
                 }
             }

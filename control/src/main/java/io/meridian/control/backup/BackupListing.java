@@ -80,11 +80,17 @@ final class BackupListing implements Operation {
         }
     }
 
-    private static String problemAfter(Inventory.Coverage reach) {
+    private static String problemsOf(Inventory.Coverage reach) {
+        List<String> problems = new ArrayList<>();
         if (reach.mayCatchUp()) {
-            return "later entries are not archived yet";
+            problems.add("later entries are not archived yet");
+        } else if (reach.isBeforeGap()) {
+            problems.add("a gap follows");
         }
-        return reach.isBeforeGap() ? "a gap follows" : Table.NONE;
+        if (!reach.backup().lostSegments().isEmpty()) {
+            problems.add(reach.backup().lostSegments().summarize());
+        }
+        return problems.isEmpty() ? Table.NONE : String.join("; ", problems);
     }
 
     private static void add(String group, Inventory found, Table table) {
@@ -98,7 +104,7 @@ final class BackupListing implements Operation {
                     Instant.ofEpochMilli(backup.millis()),
                     Instant.ofEpochMilli(reach.untilMillis()),
                     reach.end().index(),
-                    problemAfter(reach));
+                    problemsOf(reach));
         }
         found.damaged()
                 .forEach((id, problem) ->

@@ -68,7 +68,10 @@ final class BackupOperation implements Operation {
                         Outcome.inProgress("group " + group + ": " + step).withProgress(done, total));
                 try {
                     Backup made = groups.apply(replica).backUp(replica.source(), headway);
-                    table.add(group, made.id(), made.position().index(), made.bytes(), made.digest(), Table.NONE);
+                    String problem = made.lostSegments().isEmpty()
+                            ? Table.NONE
+                            : made.lostSegments().summarize();
+                    table.add(group, made.id(), made.position().index(), made.bytes(), made.digest(), problem);
                 } catch (IOException failed) {
                     table.add(group, Table.NONE, Table.NONE, Table.NONE, Table.NONE, FileErrors.text(failed));
                     state = Outcome.State.INCOMPLETE;

@@ -18,6 +18,7 @@ import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.Target;
 import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -200,10 +201,14 @@ final class CheckedRecovery {
                 var _ = moved.requireComplete(database, group);
             }
         }
+        if (!intact.lost().isEmpty()) {
+            throw new UnusableException("backup " + intact.row().backup() + " can be restored, but "
+                    + intact.lost().describe());
+        }
         return intact.row();
     }
 
-    private record Intact(GroupRows.Row row, List<MovedDatabases.Subject> movedManaged) {}
+    private record Intact(GroupRows.Row row, LostSegments lost, List<MovedDatabases.Subject> movedManaged) {}
 
     private Intact requireIntact(String group) throws IOException {
         try (Recovery.Recovered recovered = recover(group)) {
@@ -216,7 +221,10 @@ final class CheckedRecovery {
             if (wasMetadataGroup(group)) {
                 SavedCatalog.of(recovered.state()).requireBackups(this::chosenFor);
             }
-            return new Intact(GroupRows.Row.of(recovered), movedIn(ManagedContents.of(recovered.state())));
+            return new Intact(
+                    GroupRows.Row.of(recovered),
+                    recovered.segments().lost(recovered.state()),
+                    movedIn(ManagedContents.of(recovered.state())));
         }
     }
 

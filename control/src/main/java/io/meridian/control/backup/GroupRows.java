@@ -7,11 +7,14 @@ import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** Builds the table that a check or a restore prints, with one row for each group. */
@@ -21,13 +24,19 @@ final class GroupRows {
     /** The summary of a recovered state. */
     record Row(String backup, long index, Instant time, long keys, String digest, String problem) {
         static Row of(Recovery.Recovered recovered) {
+            List<String> problems = new ArrayList<>();
+            recovered.damage().ifPresent(problems::add);
+            LostSegments lost = recovered.segments().lost(recovered.state());
+            if (!lost.isEmpty()) {
+                problems.add(lost.describe());
+            }
             return new Row(
                     recovered.backup().id(),
                     recovered.index(),
                     Instant.ofEpochMilli(recovered.millis()),
                     recovered.state().databases().keyCount(),
                     recovered.digest(),
-                    recovered.damage().orElse(Table.NONE));
+                    problems.isEmpty() ? Table.NONE : String.join("; ", problems));
         }
     }
 

@@ -4,6 +4,8 @@ package io.meridian.store.backup;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.codec.Codec;
+import io.meridian.store.segment.LostSegments;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -30,6 +32,7 @@ import java.util.regex.Pattern;
  *     the records of managed ones
  * @param sleepers how many databases were asleep; their files are in a list of its own, see {@link SleeperFile}
  * @param segmentBytes the total length of its topics' segments, which are in another list; see {@link SharedSegments}
+ * @param lostSegments those that its state names, but that are not in that list
  */
 public record Backup(
         long incarnation,
@@ -43,12 +46,15 @@ public record Backup(
         long bytes,
         Map<Integer, String> databases,
         int sleepers,
-        long segmentBytes) {
+        long segmentBytes,
+        LostSegments lostSegments) {
     /** Matches any file of a backup, and captures the incarnation, the id, and the time within the id. */
     static final Pattern NAME = Pattern.compile("([0-9a-f]{16})/backups/((\\d{8}T\\d{6}Z)-[0-9a-f]{6})/.+");
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private static final Codec<LostSegments> LOST_SEGMENTS = Codec.of(LostSegments.class);
 
     public Backup {
         databases = Map.copyOf(databases);
@@ -134,11 +140,15 @@ public record Backup(
             out.varint(database);
             out.bytes(Bytes.of(name));
         });
-        if (sleepers > 0 || segmentBytes > 0) {
+        boolean hasSegments = segmentBytes > 0 || !lostSegments.isEmpty();
+        if (sleepers > 0 || hasSegments) {
             out.varint(sleepers);
         }
-        if (segmentBytes > 0) {
+        if (hasSegments) {
             out.varint(segmentBytes);
+        }
+        if (!lostSegments.isEmpty()) {
+            out.bytes(LOST_SEGMENTS.encode(lostSegments));
         }
         return out.toBytes();
     }
@@ -168,6 +178,7 @@ public record Backup(
                 bytes,
                 databases,
                 in.isAtEnd() ? 0 : (int) in.varint(),
-                in.isAtEnd() ? 0 : in.varint());
+                in.isAtEnd() ? 0 : in.varint(),
+                in.isAtEnd() ? LostSegments.NONE : LOST_SEGMENTS.decode(in.bytes()));
     }
 }

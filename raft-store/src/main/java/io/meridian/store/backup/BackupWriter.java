@@ -67,7 +67,7 @@ final class BackupWriter {
                 snapshotParts = putSnapshot(names, snapshot, saved.snapshotBytes());
                 putSleepers(names, sleepers);
             }
-            long segmentBytes = putSegments(names, segments, saved);
+            SegmentUpload.Result uploadedSegments = putSegments(names, segments, saved);
             Backup backup = new Backup(
                     names.incarnation(),
                     names.id(),
@@ -77,10 +77,11 @@ final class BackupWriter {
                     saved.digest(),
                     snapshotParts,
                     entryParts,
-                    bytes + segmentBytes,
+                    bytes + uploadedSegments.bytes(),
                     databases,
                     saved.sleepers().stubs().size(),
-                    segmentBytes);
+                    uploadedSegments.bytes(),
+                    uploadedSegments.lost());
             // Shared by all backups of the incarnation, so it stays if this one fails.
             files.put(origin.get().nameFor(names.incarnation()), Bytes.EMPTY);
             // Once the manifest may exist, another node may reuse these files, so only retention may delete them.
@@ -150,7 +151,8 @@ final class BackupWriter {
         }
     }
 
-    private long putSegments(Backup.Names names, HeldSegments segments, Source.Saved saved) throws IOException {
+    private SegmentUpload.Result putSegments(Backup.Names names, HeldSegments segments, Source.Saved saved)
+            throws IOException {
         SegmentUpload upload =
                 new SegmentUpload(SharedSegments.ofGroup(files, names.incarnation()), segments, progressListener);
         try {

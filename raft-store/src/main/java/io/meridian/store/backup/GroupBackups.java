@@ -113,6 +113,13 @@ public final class GroupBackups {
                 backup.position().index(),
                 backup.bytes(),
                 files);
+        if (!backup.lostSegments().isEmpty()) {
+            LOG.warn(
+                    "group {}: backup {} {}",
+                    files.group(),
+                    backup.id(),
+                    backup.lostSegments().summarize());
+        }
         progressListener.report("deleting expired backups", 0, 0);
         try {
             Retention.enforce(files, backup, policy, removed);

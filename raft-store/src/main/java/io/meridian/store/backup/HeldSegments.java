@@ -2,6 +2,7 @@
 package io.meridian.store.backup;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.Segment;
 import java.io.IOException;
 
@@ -10,7 +11,10 @@ import java.io.IOException;
  * files, unless the disk is short of space. Not thread-safe.
  */
 public interface HeldSegments extends AutoCloseable {
-    /** Reads some verified batches from an offset on, from other nodes if the replica lacks them. */
+    /**
+     * Reads some verified batches from an offset on, from other nodes if the replica lacks them. Throws
+     * {@link LostSegmentException} only if every replica of the group is running and lacks them.
+     */
     Bytes read(int database, Segment segment, long fromOffset) throws IOException;
 
     /** Whether a segment's file is known to start with the batches that it had in an earlier state. */

@@ -7,6 +7,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.store.backup.StoredSegment.Piece;
+import io.meridian.store.segment.LostSegments;
 import io.meridian.store.segment.OfflineFolder;
 import io.meridian.store.segment.SegmentName;
 import java.io.Closeable;
@@ -34,6 +35,7 @@ public final class RecoveredSegments implements Closeable {
     private final Backup backup;
     private final SharedSegments shared;
     private final Map<SegmentName, StoredSegment> stored = new HashMap<>();
+    private final Set<SegmentName> leftOut;
     private final ReplayedBatches replayed;
     private final Set<Integer> moved;
     // This recovery, and then those that were added.
@@ -48,6 +50,9 @@ public final class RecoveredSegments implements Closeable {
         this.backup = backup;
         this.shared = SharedSegments.ofGroup(files, backup.incarnation());
         this.replayed = new ReplayedBatches(scratch);
+        this.leftOut = backup.lostSegments().all().stream()
+                .map(LostSegments.Lost::name)
+                .collect(Collectors.toSet());
         this.moved = moved;
         sources.add(this);
         if (backup.segmentBytes() > 0) {
@@ -105,9 +110,27 @@ public final class RecoveredSegments implements Closeable {
         sources.add(other);
     }
 
-    /** The databases of which some records are not available. */
+    /** The segments of a state that a backup has left out. A restore writes no files for them. */
+    public LostSegments lost(GroupState state) {
+        return new LostSegments(byName(neededBy(state)).entrySet().stream()
+                .filter(needed -> isLost(needed.getKey(), needed.getValue()))
+                .map(needed -> new LostSegments.Lost(needed.getKey().database(), needed.getValue()))
+                .toList());
+    }
+
+    private boolean isLost(SegmentName name, Segment segment) {
+        return sources.stream().anyMatch(source -> source.leftOut.contains(name)) && !isAvailable(name, segment);
+    }
+
+    private Map<SegmentName, Segment> neededExceptLost(GroupState state) {
+        Map<SegmentName, Segment> needed = byName(neededBy(state));
+        needed.entrySet().removeIf(next -> isLost(next.getKey(), next.getValue()));
+        return needed;
+    }
+
+    /** The databases of which some records are not available, although they are not {@linkplain #lost lost}. */
     public Set<Integer> incomplete(GroupState state) {
-        return byName(neededBy(state)).entrySet().stream()
+        return neededExceptLost(state).entrySet().stream()
                 .filter(needed -> !isAvailable(needed.getKey(), needed.getValue()))
                 .map(needed -> needed.getKey().database())
                 .collect(Collectors.toSet());
@@ -174,7 +197,7 @@ public final class RecoveredSegments implements Closeable {
             throw new UnusableException("backup " + backup.id() + " and its archive lack records of database "
                     + lacking.get() + ". If it has moved since that backup, restore a --time before the move");
         }
-        Map<SegmentName, Segment> needed = byName(neededBy(state));
+        Map<SegmentName, Segment> needed = neededExceptLost(state);
         long total = needed.values().stream().mapToLong(Segment::length).sum();
         long done = 0;
         for (Map.Entry<SegmentName, Segment> next : needed.entrySet()) {

@@ -3,9 +3,11 @@ package io.meridian.store.backup;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.Segment;
 import io.meridian.store.backup.StoredSegment.Piece;
 import io.meridian.store.backup.StoredSegment.Upload;
+import io.meridian.store.segment.LostSegments;
 import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,6 +41,14 @@ public final class SegmentUpload {
     private final long uploader = ThreadLocalRandom.current().nextLong();
     private long sentBytes;
 
+    /**
+     * What a run has stored.
+     *
+     * @param bytes the total length of the listed segments. If it is 0, there may be no list
+     * @param lost the segments that are left out of the list
+     */
+    public record Result(long bytes, LostSegments lost) {}
+
     /** The listener is called before each piece, and may throw to end the upload. */
     public SegmentUpload(SharedSegments shared, HeldSegments source, ProgressListener progressListener) {
         this.shared = shared;
@@ -47,30 +57,44 @@ public final class SegmentUpload {
     }
 
     /**
-     * Stores the segments and their list, and returns their total length. If that is 0, there is no list.
+     * Stores the segments and their list. It leaves out those that are lost, and throws if one is only unavailable.
      *
      * @param list its name, which ends with {@link SharedSegments#LIST}
      */
-    public long run(String list, Map<Integer, List<Segment>> byDatabase) throws IOException {
+    public Result run(String list, Map<Integer, List<Segment>> byDatabase) throws IOException {
         Map<SegmentName, Segment> wanted = new LinkedHashMap<>();
         byDatabase.forEach((database, segments) -> segments.stream()
                 .filter(segment -> segment.length() > 0)
                 .forEach(segment -> wanted.put(new SegmentName(database, segment.id()), segment)));
         if (wanted.isEmpty()) {
-            return 0;
+            return new Result(0, LostSegments.NONE);
         }
         progressListener.report("comparing segments", 0, 0);
-        List<StoredSegment> own = claim(list, wanted).stream()
+        List<StoredSegment> claimed = claim(list, wanted);
+        List<StoredSegment> own = claimed.stream()
                 .filter(stored -> stored.uploads().getLast().uploader() == uploader)
                 .toList();
         long total = own.stream()
                 .flatMap(stored -> stored.piecesOf(stored.uploads().size() - 1).stream())
                 .mapToLong(Piece::length)
                 .sum();
+        List<LostSegments.Lost> lost = new ArrayList<>();
         for (StoredSegment stored : own) {
-            send(stored, total);
+            try {
+                send(stored, total);
+            } catch (LostSegmentException _) {
+                lost.add(new LostSegments.Lost(stored.database(), stored.segment()));
+                wanted.remove(stored.name());
+            }
         }
-        return wanted.values().stream().mapToLong(Segment::length).sum();
+        if (!lost.isEmpty()) {
+            shared.writeList(
+                    list,
+                    claimed.stream()
+                            .filter(stored -> wanted.containsKey(stored.name()))
+                            .toList());
+        }
+        return new Result(wanted.values().stream().mapToLong(Segment::length).sum(), new LostSegments(lost));
     }
 
     /** Whether any piece has been stored, in which case the list is worth keeping after a failure. */

@@ -17,6 +17,7 @@ import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.engine.testing.Batches;
@@ -33,16 +34,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A replica without Raft: a real state, and a log that a test writes, compacts and copies, at one entry per second. */
 final class History implements Source {
     static final long BEGIN_MILLIS = Instant.parse("2026-03-01T00:00:00Z").toEpochMilli();
+
+    /** The ids of the segments that no replica has. */
+    final Set<Long> lostSegments = new HashSet<>();
 
     private final long incarnation;
     private final GroupState state = new GroupState(AllCommands.TABLE);
@@ -291,7 +297,10 @@ final class History implements Source {
     public HeldSegments holdSegments() {
         return new HeldSegments() {
             @Override
-            public Bytes read(int database, Segment segment, long fromOffset) {
+            public Bytes read(int database, Segment segment, long fromOffset) throws LostSegmentException {
+                if (lostSegments.contains(segment.id())) {
+                    throw new LostSegmentException("it is lost");
+                }
                 return batchesOf(new SegmentName(database, segment.id())).stream()
                         .filter(batch -> BatchHeader.of(batch).endOffset() > fromOffset)
                         .findFirst()

@@ -150,6 +150,35 @@ final class SegmentBackupsTest extends BackupFixture {
     }
 
     @Test
+    void aLostSegmentIsLeftOutUntilANodeHasItAgain() throws IOException {
+        produce(history, 0, 100);
+        String file = history.segmentFiles().keySet().iterator().next();
+        history.lostSegments.add(SegmentName.parse(file).orElseThrow().id());
+        Backup onlyLost = backUp(history);
+        assertThat(onlyLost.lostSegments().describe()).endsWith("offsets 0 to 0 of database 0 (" + file + ")");
+        assertThat(restoredFiles(RestorePoint.ofBackup(onlyLost.id()))).isEmpty();
+
+        produce(history, 1, 100);
+        Leader leader = new Leader(history);
+        var _ = backUp(history);
+        produce(history, 0, 100);
+        produce(history, 1, 100);
+        leader.work();
+
+        RestorePoint latest = RestorePoint.ofIndex(history.appliedIndex());
+        Map<String, Bytes> others = new HashMap<>(history.segmentFiles());
+        others.remove(file);
+        assertRestores(latest, others);
+        try (Recovery.Recovered recovered = recover(latest)) {
+            assertThat(recovered.segments().lost(recovered.state()).describe())
+                    .endsWith(": offsets 0 to 1 of database 0 (" + file + ")");
+        }
+
+        history.lostSegments.clear();
+        assertRestores(RestorePoint.ofBackup(backUp(history).id()), history.segmentFiles());
+    }
+
+    @Test
     void aDamagedPieceIsNamedAndUploadedAgainOnceItIsDeleted() throws IOException {
         produce(history, 0, 100);
         Backup first = backUp(history);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
+import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -163,7 +164,20 @@ final class SleeperBackupsTest extends BackupFixture {
         String earlier = "00050a" + "0000000000000007" + "0164" + "010209" + "01000161";
 
         assertThat(Backup.decoded(names, hex(earlier)))
-                .isEqualTo(new Backup(1, names.id(), 0, new Position(5, 10), 7, "d", 1, 2, 9, Map.of(0, "a"), 0, 0));
+                .isEqualTo(new Backup(
+                        1,
+                        names.id(),
+                        0,
+                        new Position(5, 10),
+                        7,
+                        "d",
+                        1,
+                        2,
+                        9,
+                        Map.of(0, "a"),
+                        0,
+                        0,
+                        LostSegments.NONE));
         assertThat(Backup.decoded(names, hex(earlier + "03")).sleepers()).isEqualTo(3);
         assertThat(SleeperFile.decoded(hex("0161016205"))).containsExactly(new SleeperFile("a", "b", 5));
     }

@@ -172,8 +172,15 @@ final class BackupStorage implements AutoCloseable {
         /** @param check runs before each piece, and may throw */
         void addSegments(int database, List<Segment> segments, HeldSegments source, Runnable check) {
             try {
-                part.setSegmentBytes(new SegmentUpload(segmentsOf(backup), source, (_, _, _) -> check.run())
-                        .run(backup.getId() + "/" + listOf(part.getFile()), Map.of(database, segments)));
+                SegmentUpload.Result uploaded = new SegmentUpload(segmentsOf(backup), source, (_, _, _) -> check.run())
+                        .run(backup.getId() + "/" + listOf(part.getFile()), Map.of(database, segments));
+                if (!uploaded.lost().isEmpty()) {
+                    // A restore sends every segment through the log, so it could not leave one out.
+                    Segment first = uploaded.lost().all().getFirst().segment();
+                    throw JobException.permanent("no node has all records with the offsets " + first.baseOffset()
+                            + " to " + (first.endOffset() - 1) + " of a partition; delete them with DeleteRecords");
+                }
+                part.setSegmentBytes(uploaded.bytes());
             } catch (IOException failed) {
                 throw JobException.retryable(
                         "node " + node + " cannot copy the topics' records to the backup storage; its log says why",
