@@ -9,6 +9,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
@@ -64,6 +65,11 @@ public final class GroupCalls {
     /** The current day by the cluster's agreed wall clock, counted from 1970-01-01 in UTC. */
     public long today() {
         return TimeUnit.MICROSECONDS.toDays(router.host().epochMicros());
+    }
+
+    /** A database's current quotas for topics. */
+    public TopicLimits topicLimitsOf(int database) {
+        return router.quotas().topicPolicyOf(database).limits();
     }
 
     /** The name of the metadata group. */

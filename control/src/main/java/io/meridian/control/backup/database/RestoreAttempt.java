@@ -15,6 +15,7 @@ import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.queue.RestoreOperations;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.proto.BackupListRecord;
 import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
@@ -149,7 +150,8 @@ final class RestoreAttempt {
                 .find(database)
                 .filter(record -> record.getUuid().equals(backup.getDatabase()))
                 .isPresent();
-        if (bytes - limit > limit / (isOwn ? OVERDRAFT_DIVISOR : SLACK_DIVISOR)) {
+        int slackDivisor = isOwn ? OVERDRAFT_DIVISOR : SLACK_DIVISOR;
+        if (bytes - limit > limit / slackDivisor) {
             throw JobException.permanent(
                     "the backup needs " + bytes + " bytes of memory, and the database's limit is " + limit);
         }
@@ -164,7 +166,27 @@ final class RestoreAttempt {
         if (!context.store().hasDiskSpaceFor(diskBytes)) {
             throw JobException.permanent("the nodes lack " + diskBytes + " bytes of disk space for the restore");
         }
-        backup.getPartsList().forEach(part -> context.storage().read(backup, part, 0, (_, _) -> {}));
+        SavedTopics topics = new SavedTopics();
+        backup.getPartsList().forEach(part -> context.storage().read(backup, part, 0, topics));
+        verifyTopics(topics, slackDivisor);
+    }
+
+    /** The disk quota has the slack of the memory limit, because transaction markers and feeds may exceed it. */
+    private void verifyTopics(SavedTopics topics, int slackDivisor) {
+        TopicLimits limits = context.groups().topicLimitsOf(database);
+        if (topics.partitions() > limits.partitions()) {
+            throw JobException.permanent("the backup has " + topics.partitions()
+                    + " partitions, and the database's quota is " + limits.partitions());
+        }
+        long quota = limits.diskBytes();
+        if (quota > 0 && topics.usedDiskBytes() - quota > quota / slackDivisor) {
+            throw JobException.permanent("the backup's topics need " + topics.usedDiskBytes()
+                    + " bytes of disk space, and the database's quota is " + quota);
+        }
+        if (topics.hasChangeFeed() && layout.isSplit()) {
+            throw JobException.permanent("the backup has a change feed, which needs all keys in one group:"
+                    + " restore it into a database that has no prefix with another home");
+        }
     }
 
     /** The backup's queue replaces the database's, whose owner must learn what that has cost. */
