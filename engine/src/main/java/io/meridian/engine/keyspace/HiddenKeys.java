@@ -7,6 +7,7 @@ import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.segment.BatchHeader;
@@ -156,6 +157,12 @@ final class HiddenKeys implements MeteredKeyspace {
     @Override
     public void partitionChanged(Bytes key) {
         group.effects().partitionChanged(view.database, key);
+    }
+
+    @Override
+    public boolean isSplit() {
+        KeyOwnership partial = view.partialOwnership();
+        return partial != null && partial.layout().isSplit();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.database.LeaderEpochs;
 import io.meridian.engine.keyspace.GroupTopics.Rows;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.ordered.Table;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.KeyOwnerships;
@@ -179,10 +180,14 @@ public final class MoveSteps {
         }
         TopicTotals after = before.withEpochAtLeast(lowest.applyAsInt(before.epoch()));
         if (!after.equals(before)) {
-            Bytes key = Rows.keyOf(TopicSummary.TOTALS.tag());
-            keys.atToChange(database, HiddenKeyspace.NUMBER)
-                    .put(key, HiddenKeys.slotOf(key, TopicSummary.TOTALS.codec().encode(after), version));
+            putOnlyRow(TopicSummary.TOTALS, after);
         }
+    }
+
+    private <V> void putOnlyRow(Table<V> table, V value) {
+        Bytes key = Rows.keyOf(table.tag());
+        keys.atToChange(database, HiddenKeyspace.NUMBER)
+                .put(key, HiddenKeys.slotOf(key, table.codec().encode(value), version));
     }
 
     /** Starts receiving keys, without serving them yet. */
@@ -279,7 +284,24 @@ public final class MoveSteps {
 
     private KeyOwnership put(KeyOwnership now) {
         storage.beforeStep(database, now, keys.wallSecond(nowMillis));
+        KeyOwnership before = ownerships.all().get(database);
         ownerships.put(database, now);
+        if (isMainOfSplit(now) && (before == null || !isMainOfSplit(before))) {
+            maintainTopicsNow();
+        }
         return now;
+    }
+
+    private static boolean isMainOfSplit(KeyOwnership ownership) {
+        return ownership.isMain() && ownership.layout().isSplit();
+    }
+
+    /** A failover or a restore may have brought back a change feed, which must report that it misses keys. */
+    private void maintainTopicsNow() {
+        TopicSummary topics = keys.databases().topics.summary(database);
+        long wallMillis = nowMillis - keys.aheadMillis();
+        if (topics.totals().topics() > 0 && topics.maintenanceMillis() > wallMillis) {
+            putOnlyRow(TopicSummary.MAINTENANCE, wallMillis);
+        }
     }
 }

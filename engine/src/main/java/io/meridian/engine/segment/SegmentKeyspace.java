@@ -4,7 +4,10 @@ package io.meridian.engine.segment;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.HiddenKeyspace;
 
-/** A database's hidden keys, with what else its topics need. A query may call only {@link #epochFloor}. */
+/**
+ * A database's hidden keys, with what else its topics need. A query may call only {@link #epochFloor} and
+ * {@link #isSplit}.
+ */
 public interface SegmentKeyspace extends HiddenKeyspace {
     /** Has the store write a batch at the end of a segment. This cannot be undone. */
     void append(Segment before, BatchHeader header, Bytes records);
@@ -20,6 +23,9 @@ public interface SegmentKeyspace extends HiddenKeyspace {
 
     /** Wakes the Redis clients that wait for a partition under this key. */
     void partitionChanged(Bytes key);
+
+    /** Whether another group has some of the database's keys. A move counts only once it has taken effect. */
+    boolean isSplit();
 
     /** The lowest leader epoch of the database, which failovers and restores of its group raise. */
     int epochFloor();

@@ -103,6 +103,11 @@ public final class TopicState {
         return keys.nowMillis();
     }
 
+    /** Whether another group has some of the database's keys. */
+    public boolean isSplit() {
+        return keys.isSplit();
+    }
+
     public Topics topics() {
         return new Topics(this);
     }

@@ -435,6 +435,45 @@ class ChangeFeedTest {
                 .contains("CROSSREGION a change feed needs");
     }
 
+    /** As after a failover that has lost the end of the feed, and the move that followed it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFeedReportsOverflowsForAsLongAsItsDatabaseIsSplit(boolean hasMovedBefore) {
+        Layout whole = Layout.first("us/0");
+        Layout split = whole.moved(Bytes.of("eu:"), "eu/0");
+        feed("*");
+        if (hasMovedBefore) {
+            step(group, "us/0", Step.ADOPT, whole);
+        }
+        passSeconds(100);
+
+        step(group, "us/0", Step.ADOPT, split);
+        passSeconds(1);
+        assertNext("=overflow overflow");
+        var _ = group.run("SET a 1");
+        passSeconds(50);
+        assertNext("a= set");
+        passSeconds(20);
+        assertNext("=overflow overflow");
+
+        step(group, "us/0", Step.SWEEP, split);
+        step(group, "us/0", Step.SWEEP, split);
+        step(group, "us/0", Step.EXPECT, split);
+        step(group, "us/0", Step.OPEN, split.moved(Bytes.of("eu:"), "us/0"));
+        passSeconds(200);
+        assertNext("=overflow overflow");
+    }
+
+    /** Runs the maintenance only when it is due, as a leader does. */
+    private void passSeconds(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            group.millis += 1_000;
+            if (group.state.topics().maintenance().of(0) <= group.millis) {
+                var _ = group.run(new Maintain());
+            }
+        }
+    }
+
     private static void send(OutboundKeys.Batch batch, TopicReplicas target) {
         ByteWriter out = new ByteWriter(256);
         batch.writeTo(out);

@@ -50,7 +50,7 @@ final class FeedCommands {
             if (keys.partialOwnership() != null) {
                 return SEVERAL_HOMES;
             }
-            ChangeFeed feed = new ChangeFeed(topic, keys.number(), pattern, hasValues, policy.limits(), false);
+            ChangeFeed feed = new ChangeFeed(topic, keys.number(), pattern, hasValues, policy.limits(), false, 0);
             return TopicClientCommands.withRedisErrors(
                     () -> TopicCommands.stateOf(keys, policy.limits()).apply(state -> add(state, feed, policy)));
         };

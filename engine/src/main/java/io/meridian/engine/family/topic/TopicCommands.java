@@ -71,6 +71,10 @@ public final class TopicCommands {
             var _ = state.apply(new RaiseEpoch());
             // The backup may have the token of the running coordinator, which remembers the replaced groups.
             var _ = state.apply(new CoordinatorOperations.ClaimGroups());
+            if (state.isSplit()) {
+                // A failover may have split the database since the restore checked the backup for change feeds.
+                state.maintainBy(state.nowMillis());
+            }
         }
     }
 

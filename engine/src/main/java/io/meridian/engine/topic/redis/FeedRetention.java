@@ -15,6 +15,9 @@ import java.util.List;
  * Ends a change feed with its topic, and keeps feeds within the disk quota. A feed never refuses a write, so its
  * oldest segments are deleted instead. A small command can yield a large record, so a feed can outrun that. It is then
  * suspended until there is room again, and resumes with an overflow record.
+ *
+ * <p>A failover or a restore can leave a feed in a split database, where it misses the keys of the other groups. It
+ * then repeats the overflow record, because a consumer's scan is soon outdated again.
  */
 public final class FeedRetention implements TopicExtension {
     /** How often a busy feed's quota is checked, and how long its records stay at least. Part of the feature level. */
@@ -25,6 +28,9 @@ public final class FeedRetention implements TopicExtension {
 
     /** No feed is trimmed below the quota divided by this. The shares of all feeds together fit into the margin. */
     private static final int SHARE_DIVISOR = 20;
+
+    /** How often a feed in a split database reports an overflow. Part of the feature level. */
+    private static final long SPLIT_OVERFLOW_MILLIS = 60_000;
 
     /** Whether feeds must be suspended: the disk is full, or the database is far over its quota. */
     static boolean lacksSpace(TopicState state) {
@@ -52,22 +58,37 @@ public final class FeedRetention implements TopicExtension {
         return (state.nowMillis() / PERIOD_MILLIS + 1) * PERIOD_MILLIS;
     }
 
-    /** Gives the feeds the current quotas, and resumes those that have room again. */
+    /** Gives the feeds the current quotas, resumes those that have room again, and reports left-out changes. */
     @Override
     public void maintain(TopicState state) {
         boolean hasRoom = !lacksSpace(state);
         for (Tables.Row<ChangeFeed> row :
                 state.tables().rows(ChangeFeed.TABLE, Key.ROOT).toList()) {
-            ChangeFeed feed = row.value().with(state.limits(), row.value().isSuspended() && !hasRoom);
+            boolean isOverflowDue = row.value().isSuspended() || isSplitOverflowDue(state, row.value());
+            ChangeFeed feed = row.value().with(state.limits(), isOverflowDue && !hasRoom);
+            if (feed.isSuspended()) {
+                state.maintainBy(endOfPeriod(state));
+            } else {
+                if (isOverflowDue) {
+                    FeedBatches.appendOverflow(feed, state);
+                    feed = feed.withSplitOverflowAt(state.isSplit() ? state.nowMillis() : 0);
+                }
+                if (feed.splitOverflowMillis() != 0) {
+                    state.maintainBy(feed.splitOverflowMillis() + SPLIT_OVERFLOW_MILLIS);
+                }
+            }
             if (!feed.equals(row.value())) {
                 state.tables().put(ChangeFeed.TABLE, row.key(), feed);
             }
-            if (feed.isSuspended()) {
-                state.maintainBy(endOfPeriod(state));
-            } else if (row.value().isSuspended()) {
-                FeedBatches.appendOverflow(feed, state);
-            }
         }
+    }
+
+    /** One more is due after the split has ended, for the changes since the previous one. */
+    private static boolean isSplitOverflowDue(TopicState state, ChangeFeed feed) {
+        // The previous one is in the future if the clock has been set back.
+        return feed.splitOverflowMillis() == 0
+                ? state.isSplit()
+                : Math.abs(state.nowMillis() - feed.splitOverflowMillis()) >= SPLIT_OVERFLOW_MILLIS;
     }
 
     @Override

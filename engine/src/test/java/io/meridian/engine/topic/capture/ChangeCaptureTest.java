@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The memory that captured changes take. */
 class ChangeCaptureTest {
     private final List<FeedChanges> feeds = IntStream.range(0, 16)
-            .mapToObj(i -> new ChangeFeed("changes" + i, 0, Bytes.of("*"), false, TopicLimits.DEFAULT, false))
+            .mapToObj(i -> new ChangeFeed("changes" + i, 0, Bytes.of("*"), false, TopicLimits.DEFAULT, false, 0))
             .map(feed -> new FeedChanges(0, feed))
             .toList();
     private final ChangeCapture capture = new ChangeCapture(_ -> feeds, _ -> {});
