@@ -12,6 +12,7 @@ import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.metadata.AccessToken;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.nio.ByteBuffer;
@@ -97,6 +98,44 @@ class SaslIT {
         String reader = LocalCluster.token(KafkaFixture.REGION) + "-reader";
         assertThat(acceptedMechanisms("default/reader", reader)).isEqualTo(MECHANISMS);
         assertThat(acceptedMechanisms("reader", reader)).isEqualTo(MECHANISMS);
+    }
+
+    @Test
+    @Tag("long")
+    void aCreatedDatabasesPlainNameWorksWhereTheTokenIsSent() {
+        String label = KafkaFixture.unique("My Shop");
+        String slug = label.replace("My Shop", "my-shop");
+        Tenant tenant = tenants().create(KafkaFixture.NODE, label);
+        for (String name : List.of(label, slug, slug + "/default", slug + "/default+linearizable")) {
+            assertThat(acceptedMechanisms(name, tenant.token())).as(name).containsExactly(PLAIN);
+        }
+        assertThat(acceptedMechanisms(slug, tenant.readOnlyToken())).containsExactly(PLAIN);
+        assertThat(acceptedMechanisms(slug + "/default", tenant.readOnlyToken()))
+                .isEmpty();
+        assertThat(acceptedMechanisms(slug, kafka.newTenant().token())).isEmpty();
+        assertThat(new SaslUser(slug, tenant.token()).refusal(kafka.clients(), SHA_256))
+                .asString()
+                .contains("with its id, such as shop-65537");
+
+        ManagementClient rest = new ManagementClient(kafka.cluster().restUrl(KafkaFixture.NODE), Map.of());
+        rest.as(slug, tenant.token()).get("/produce/greetings/hello").ok();
+        assertThat(rest.as(tenant.name(), tenant.token()).get("/topics").ok().has("greetings"))
+                .isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void aTokenOpensItsOwnDatabaseEvenIfAConfiguredOneHasThePlainName() {
+        Tenant tenant = tenants().create(KafkaFixture.NODE, "Default");
+        String topic = KafkaFixture.unique("own");
+        ManagementClient rest = new ManagementClient(kafka.cluster().restUrl(KafkaFixture.NODE), Map.of());
+
+        rest.as("default/default", tenant.token())
+                .get("/produce/" + topic + "/hello")
+                .ok();
+
+        assertThat(rest.as(tenant.name(), tenant.token()).get("/topics").ok().has(topic))
+                .isTrue();
     }
 
     @Test

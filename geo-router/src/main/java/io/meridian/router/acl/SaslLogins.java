@@ -7,6 +7,7 @@ import io.meridian.engine.acl.AclUser;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.DatabaseToken;
 import io.meridian.metadata.User;
 import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.router.common.Access;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Authenticates Kafka clients. Their login name is {@code database/user}, a database alone, or a user alone as for
- * AUTH. A database is given by its name, its id or its UUID. A {@code +level} suffix is ignored.
+ * AUTH. A database is given by its fixed name, its id or its UUID. A created database's label is not unique among
+ * owners, so it counts only together with a token, which identifies the database. A {@code +level} suffix is ignored.
  *
  * <p>Safe for any thread. The methods throw CommandException like {@link Credentials#open(Bytes)}.
  */
@@ -66,7 +68,30 @@ public final class SaslLogins {
     public Optional<Access> open(Bytes name, Bytes password) {
         String login = withoutLevel(name.toString());
         String digest = AclUser.digestOf(password);
-        return find(login, digest, (_, _) -> Optional.of(digest)).or(() -> credentials.open(Bytes.of(login), password));
+        // The label comes first, because a configured database of the same name may accept any password.
+        return findByLabel(login, password)
+                .or(() -> find(login, digest, (_, _) -> Optional.of(digest)))
+                .or(() -> credentials.open(Bytes.of(login), password));
+    }
+
+    /** Tries the database that issued a token, if the login name starts with its label. */
+    private Optional<Access> findByLabel(String login, Bytes token) {
+        if (DatabaseToken.idOf(token).isEmpty()) {
+            return Optional.empty();
+        }
+        int slash = login.indexOf('/');
+        String named = slash < 0 ? login : login.substring(0, slash);
+        return credentials
+                .open(token)
+                .filter(access -> hasLabel(access.definition(), named))
+                .filter(access -> slash < 0 || access.user().equals(login.substring(slash + 1)));
+    }
+
+    /** The fixed name without the id counts too, so that a rename does not lock out the clients that use it. */
+    private static boolean hasLabel(Database database, String label) {
+        return database.isCreated()
+                && (database.record().orElseThrow().getLabel().equals(label)
+                        || database.name().equals(label + "-" + database.id()));
     }
 
     /**

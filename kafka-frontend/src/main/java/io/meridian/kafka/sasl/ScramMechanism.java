@@ -113,6 +113,7 @@ final class ScramMechanism implements SaslMechanism {
     @Override
     public String denial() {
         return "wrong name or password. The name is database/user, and the password is that user's token."
+                + " SCRAM needs a created database's name with its id, such as shop-65537."
                 + " A password that was set only as a digest (token-sha256, or #digest in ACL SETUSER), or by ACL SETUSER"
                 + " before version 0.3.0, works only with PLAIN"
                 + (scram == Scram.SHA_256 ? "; one of more than 64 bytes needs SCRAM-SHA-512" : "");
