@@ -24,8 +24,8 @@ export interface Database {
   port: number;
   redis_url: string;
   rest_url: string;
-  /** Absent if the node knows no Kafka broker. */
-  kafka_endpoint?: string;
+  /** Empty if the node knows no Kafka broker. */
+  kafka_endpoints: string[];
   kafka_tls: boolean;
   plan: string;
   limits: Record<string, number | undefined>;

@@ -28,7 +28,7 @@ export function ConnectCard({ title, topic }: { title: string; topic: string }):
   const keysUser = caller.read_only ? "default_ro" : "default";
   const user = `${database.name}/${isOwnToken ? caller.name : keysUser}`;
   const target: Target = {
-    bootstrap: database.kafka_endpoint,
+    bootstrap: database.kafka_endpoints.length > 0 ? database.kafka_endpoints.join(",") : undefined,
     hasTls: database.kafka_tls,
     restUrl: database.rest_url,
     topic,

@@ -3,7 +3,7 @@ import { shellWord } from "../connect/snippets";
 
 /** What a snippet connects to. The user name and the password are in the environment. */
 export interface Target {
-  /** Absent if the node knows no broker. */
+  /** Addresses separated by commas. Absent if the node knows no broker. */
   bootstrap?: string;
   hasTls: boolean;
   restUrl: string;
@@ -57,7 +57,7 @@ function kafkajs({ hasTls, topic, isReadOnly }: Target): string {
     "",
     `const topic = ${literal(topic)};`,
     "const kafka = new Kafka({",
-    "  brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS],",
+    `  brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(","),`,
     hasTls && "  ssl: true,",
     "  sasl: {",
     `    mechanism: "plain",`,

@@ -203,7 +203,7 @@ public final class DatabaseViews {
                 home,
                 at.redisUrl(),
                 at.restUrl(),
-                at.kafka().map(HostPort::toString).orElse(null),
+                at.kafka().stream().map(HostPort::toString).toList(),
                 at.isKafkaTls(),
                 record.getPlan(),
                 DatabaseLimits.of(record.getLimits()),

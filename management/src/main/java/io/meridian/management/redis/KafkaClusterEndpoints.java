@@ -30,7 +30,7 @@ public record KafkaClusterEndpoints(DatabaseLookup lookup, DatabaseChanges chang
             @Doc("Always 'active'.") String state,
             @Doc("Unix time in seconds.") long creationTime,
 
-            @Doc("The database's 'kafka_endpoint', with its port.") @Nullable
+            @Doc("The first of the database's 'kafka_endpoints', with its port.") @Nullable
             String tcpEndpoint,
 
             @Doc("The database's 'rest_url', with its scheme.")
@@ -125,7 +125,7 @@ public record KafkaClusterEndpoints(DatabaseLookup lookup, DatabaseChanges chang
                 database.multizone(),
                 database.state(),
                 database.creationTime(),
-                database.kafkaEndpoint(),
+                database.kafkaEndpoints().stream().findFirst().orElse(null),
                 database.restUrl(),
                 database.name() + "/" + (isReadOnly ? DatabaseTokens.READ_ONLY_USER : User.DEFAULT),
                 isReadOnly ? database.readOnlyRestToken() : database.password());

@@ -94,8 +94,8 @@ public record RedisDatabase(
         @Doc("For Redis clients, without credentials.") String redisUrl,
         String restUrl,
 
-        @Doc("The bootstrap server for Kafka clients, as host:port; absent if the node knows no broker.") @Nullable
-        String kafkaEndpoint,
+        @Doc("The bootstrap servers for Kafka clients, each as host:port; empty if the node knows no broker.")
+        List<String> kafkaEndpoints,
 
         @Doc("Whether Kafka clients use TLS.") boolean kafkaTls,
         String plan,

@@ -6,8 +6,10 @@ import io.meridian.metadata.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Tells clients where to reach a database. Without settings that is the node that answers, because any node serves any
@@ -23,19 +25,19 @@ public final class Addresses {
      * This node's client ports.
      *
      * @param advertisedResp its address for cluster-mode clients, if it has one
-     * @param advertisedKafka the address of a broker, if one is configured
+     * @param advertisedKafka the configured addresses of brokers, given the home region of a database
      */
     public record Listeners(
             InetSocketAddress resp,
             InetSocketAddress rest,
             Optional<HostPort> advertisedResp,
             Optional<InetSocketAddress> kafka,
-            Optional<HostPort> advertisedKafka,
+            Function<String, List<HostPort>> advertisedKafka,
             boolean hasTls) {}
 
     /** The addresses of one database. It has none for Kafka clients unless this node knows a broker. */
     public record Endpoints(
-            HostPort resp, boolean isRespTls, String restUrl, Optional<HostPort> kafka, boolean isKafkaTls) {
+            HostPort resp, boolean isRespTls, String restUrl, List<HostPort> kafka, boolean isKafkaTls) {
         public String redisUrl() {
             return (isRespTls ? "rediss://" : "redis://") + resp;
         }
@@ -63,7 +65,10 @@ public final class Addresses {
         int restPort = rest.map(URI::getPort).orElse(ownRest.port());
         String restUrl = rest.map(URI::getScheme).orElse(own.hasTls() ? "https" : "http") + "://"
                 + (restHost.contains(":") ? "[" + restHost + "]" : restHost) + (restPort < 0 ? "" : ":" + restPort);
-        Optional<HostPort> kafka = own.advertisedKafka().or(() -> own.kafka().map(bound -> reachable(bound, request)));
+        List<HostPort> advertised = own.advertisedKafka().apply(home);
+        List<HostPort> kafka = advertised.isEmpty()
+                ? own.kafka().map(bound -> reachable(bound, request)).stream().toList()
+                : advertised;
         return new Endpoints(
                 new HostPort(named.orElse(resp.host()), resp.port()), isRespTls, restUrl, kafka, own.hasTls());
     }

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ final class AddressesTest {
                 Map.of(),
                 new Peer(at("192.0.2.9", 1), at("192.0.2.1", 8000), false));
         Addresses.Listeners own = new Addresses.Listeners(
-                at(bound, 6379), at(bound, 8080), Optional.empty(), Optional.empty(), Optional.empty(), false);
+                at(bound, 6379), at(bound, 8080), Optional.empty(), Optional.empty(), _ -> List.of(), false);
         Addresses.Endpoints found = new Addresses(settings, own).of("shop-7", "eu", request);
         return found.redisUrl() + " " + found.restUrl();
     }

@@ -109,9 +109,14 @@ final class DatabasePrinter {
 
     /** The user name and password are also those for SASL. */
     private static void kafkaEnvironment(JsonNode database, String user, String token, PrintWriter out) {
-        if (database.has("kafka_endpoint")) {
-            out.println(Terminal.assignment(
-                    "KAFKA_BOOTSTRAP_SERVERS", database.path("kafka_endpoint").asText()));
+        String servers = String.join(
+                ",",
+                database.path("kafka_endpoints")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .toList());
+        if (!servers.isEmpty()) {
+            out.println(Terminal.assignment("KAFKA_BOOTSTRAP_SERVERS", servers));
         }
         out.println(Terminal.assignment(
                 "UPSTASH_KAFKA_REST_URL", database.path("rest_url").asText()));

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /** Makes text from a server or another user safe for a terminal or a shell. */
 final class Terminal {
 
-    private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_./:@%+-]*");
+    private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_.,/:@%+-]*");
 
     private Terminal() {}
 

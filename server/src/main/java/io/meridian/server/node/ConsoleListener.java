@@ -30,7 +30,7 @@ import io.meridian.management.usage.BillingEndpoints;
 import io.meridian.management.usage.QueueStatisticsEndpoints;
 import io.meridian.management.usage.StatisticsEndpoints;
 import io.meridian.metadata.HostPort;
-import io.meridian.metadata.NodeId;
+import io.meridian.metadata.NodeAddress;
 import io.meridian.rest.Admission;
 import io.meridian.rest.RestMount;
 import io.meridian.router.audit.Audit;
@@ -44,6 +44,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,7 @@ final class ConsoleListener implements AutoCloseable {
                                 serving.restAddress(),
                                 config.respAddress(config.node()),
                                 serving.kafka().server().map(KafkaServer::address),
-                                advertisedKafka(config, serving),
+                                home -> advertisedKafka(config, serving, home),
                                 certificates.isPresent()),
                         serving.router().credentials(),
                         audit));
@@ -146,15 +147,32 @@ final class ConsoleListener implements AutoCloseable {
         serving.closeLast(listener);
     }
 
-    /** This node's advertised address or, if it has no Kafka port, that of another node of its region. */
-    private static Optional<HostPort> advertisedKafka(NodeConfig config, Serving serving) {
-        Map<NodeId, HostPort> addresses = config.kafka().addresses();
-        if (config.kafka().listen().isPresent()) {
-            return Optional.ofNullable(addresses.get(config.node()));
+    /**
+     * The advertised addresses of a database's home region, because a client stays in the region that it bootstraps
+     * from. If there are none: this node's or, if it has no Kafka port, those of its region.
+     */
+    private static List<HostPort> advertisedKafka(NodeConfig config, Serving serving, String home) {
+        List<HostPort> atHome = advertisedKafkaIn(home, config, serving);
+        if (!atHome.isEmpty()) {
+            return atHome;
         }
-        return serving.topology().nodesOf(config.region()).stream()
-                .flatMap(node -> Optional.ofNullable(addresses.get(node.id())).stream())
-                .findFirst();
+        return config.kafka().listen().isPresent()
+                ? Optional.ofNullable(config.kafka().addresses().get(config.node())).stream()
+                        .toList()
+                : advertisedKafkaIn(config.region().name(), config, serving);
+    }
+
+    /** This node comes first, because it is known to be running. Nodes may share a load balancer's address. */
+    private static List<HostPort> advertisedKafkaIn(String region, NodeConfig config, Serving serving) {
+        return serving.topology().nodes().stream()
+                .filter(node -> node.region().name().equals(region))
+                .map(NodeAddress::id)
+                .filter(node ->
+                        !node.equals(config.node()) || config.kafka().listen().isPresent())
+                .sorted(Comparator.comparing(node -> !node.equals(config.node())))
+                .flatMap(node -> Optional.ofNullable(config.kafka().addresses().get(node)).stream())
+                .distinct()
+                .toList();
     }
 
     private Takeover serveRest(DataGrant grant, String path) {
