@@ -9,8 +9,12 @@ const redis = new Redis(redisUrl, { retryStrategy: () => null });
 redis.on("end", () => process.exit(1));
 
 const consumer = new Kafka({
-  brokers: [process.env.KAFKA_BOOTSTRAP ?? "127.0.0.1:9092"],
-  sasl: { mechanism: "plain", username: process.env.DATABASE ?? "default", password: redis.options.password ?? "" },
+  brokers: (process.env.KAFKA_BOOTSTRAP_SERVERS ?? "127.0.0.1:9092").split(","),
+  sasl: {
+    mechanism: "plain",
+    username: process.env.UPSTASH_KAFKA_REST_USERNAME ?? "default",
+    password: process.env.UPSTASH_KAFKA_REST_PASSWORD ?? "demo-token",
+  },
   logLevel: logLevel.ERROR,
 }).consumer({ groupId: "click-counters", maxWaitTimeInMs: 500 });
 

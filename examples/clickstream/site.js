@@ -5,7 +5,11 @@ import { listen } from "../jobs/http.js";
 
 const url = process.env.UPSTASH_REDIS_REST_URL ?? "http://127.0.0.1:8090";
 const token = process.env.UPSTASH_REDIS_REST_TOKEN ?? "demo-token";
-const producer = new Kafka({ url, username: process.env.DATABASE ?? "default", password: token }).producer();
+const producer = new Kafka({
+  url: process.env.UPSTASH_KAFKA_REST_URL ?? url,
+  username: process.env.UPSTASH_KAFKA_REST_USERNAME ?? "default",
+  password: process.env.UPSTASH_KAFKA_REST_PASSWORD ?? token,
+}).producer();
 
 console.log(await listen({ "POST /clicks": recordClick, "POST /orders": placeOrder }));
 

@@ -69,6 +69,14 @@ final class ExamplesIT {
                 "REDIS_URL",
                 "redis://default:" + token + "@127.0.0.1:"
                         + CLUSTER.get().resp(node).getPort(),
+                "KAFKA_BOOTSTRAP_SERVERS",
+                CLUSTER.get().kafka(node) + "," + CLUSTER.get().kafka("us-1"),
+                "UPSTASH_KAFKA_REST_URL",
+                CLUSTER.get().restUrl(node),
+                "UPSTASH_KAFKA_REST_USERNAME",
+                "default/default",
+                "UPSTASH_KAFKA_REST_PASSWORD",
+                token,
                 "PORT",
                 "0");
     }
@@ -383,8 +391,7 @@ final class ExamplesIT {
 
     /** Runs a counter in a region other than the database's home, and lets it leave its group afterwards. */
     private static void countClicksUntil(BooleanSupplier isDone) throws IOException, InterruptedException {
-        Map<String, String> environment = new HashMap<>(environmentFor("ap-1"));
-        environment.put("KAFKA_BOOTSTRAP", CLUSTER.get().kafka("ap-1"));
+        Map<String, String> environment = environmentFor("ap-1");
         try (ServerProcess counter = ServerProcess.start(line(node(), example("clickstream/count.js")), environment)) {
             Await.until(counter::log, isDone);
             counter.terminate();
