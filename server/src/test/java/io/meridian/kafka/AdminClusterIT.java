@@ -170,6 +170,30 @@ class AdminClusterIT {
     }
 
     @Test
+    void anAutomaticCreationIsNotAuditedIfItIsRefused() throws Exception {
+        Path audit = folder.resolve("audit.log");
+        ClusterPlan plan =
+                KafkaFixture.plan(ClusterPlan.oneRegion(1)).with("  partitions-max: 1\naudit: {file: '" + audit + "'}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            KafkaFixture.awaitTopics(cluster, "us-1");
+            TopicProbe probe = new TopicProbe(cluster, "us-1");
+            assertThat(probe.errorOf("first", true)).isEqualTo(Errors.NONE);
+            assertThat(probe.errorOf("second", true)).isNotEqualTo(Errors.NONE);
+            try (Admin admin = KafkaClients.of(cluster, "us-1").admin()) {
+                assertThatThrownBy(admin.createTopics(List.of(new NewTopic("third", 1, (short) 1)))
+                                .all()::get)
+                        .hasMessageContaining("partitions");
+            }
+
+            Await.until(
+                    "the request is audited", () -> contentOf(audit.toFile()).contains("CreateTopics third"));
+            assertThat(Files.readAllLines(audit))
+                    .anyMatch(line -> line.contains("CreateTopics first partitions=1 (automatic)"))
+                    .noneMatch(line -> line.contains("CreateTopics second"));
+        }
+    }
+
+    @Test
     void anUnconfiguredNodeAdvertisesItselfAndAuditsWhatTheRightsAllow() throws Exception {
         Path audit = folder.resolve("audit.log");
         ClusterPlan plan = KafkaFixture.plan(ClusterPlan.oneRegion(1))

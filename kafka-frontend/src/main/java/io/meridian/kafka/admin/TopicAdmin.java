@@ -68,12 +68,21 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
         return session.policy().createsTopics() && session.rights().mayProduce(name);
     }
 
-    /** Creates a topic with the defaults, unless it exists. The caller has checked {@link #mayCreateAutomatically}. */
+    /**
+     * Creates a topic with the defaults, unless it exists. The caller has checked {@link #mayCreateAutomatically}. A
+     * failure is not audited: it changes nothing, and clients repeat the request for as long as they run.
+     */
     public CompletableFuture<Topic> createAutomatically(String name) {
         int partitions = session.policy().defaultPartitions();
-        return submitAudited(
-                new EnsureTopic(name, partitions),
-                "CreateTopics " + name + " partitions=" + partitions + " (automatic)");
+        Audit withoutFailures = event -> {
+            if (event.result() != AuditEvent.Result.FAILED) {
+                audit.record(event);
+            }
+        };
+        return new TopicAdmin(session, withoutFailures, from)
+                .submitAudited(
+                        new EnsureTopic(name, partitions),
+                        "CreateTopics " + name + " partitions=" + partitions + " (automatic)");
     }
 
     /** Raises a topic's number of partitions to a total. */
