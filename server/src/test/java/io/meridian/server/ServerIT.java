@@ -59,6 +59,16 @@ final class ServerIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void theStartLineNamesTheKafkaPort() throws Exception {
+        try (ServerProcess server =
+                ServerProcess.start(config("us-1", ""), Map.of("MERIDIAN_LISTEN_KAFKA", "127.0.0.1:0"))) {
+            assertThat(server.awaitLine(line -> line.contains(" has started")))
+                    .containsPattern(", Kafka \\D*127\\.0\\.0\\.1:[1-9]");
+        }
+    }
+
     /** The admin port opens first, and must not report the node as ready until the other ports are open. */
     @Test
     @Tag("long")

@@ -415,6 +415,10 @@ public final class Node implements AutoCloseable {
         notServing = "";
         serving.markStarted(this::notReadyReason);
         endpoints = "RESP " + serving.respAddress() + ", REST " + serving.restAddress() + ", admin " + adminAddress()
+                + serving.kafka()
+                        .server()
+                        .map(port -> ", Kafka " + port.address())
+                        .orElse("")
                 + consoleAddress.map(address -> ", console " + address).orElse("");
     }
 
