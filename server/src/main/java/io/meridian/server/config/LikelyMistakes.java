@@ -39,6 +39,22 @@ final class LikelyMistakes {
                         "names " + backups
                                 + ", which is not an existing folder: no backup is taken until you create or "
                                 + "mount it"));
+        if (values.find(KafkaSettings.LISTEN).isEmpty()) {
+            ownKafkaAddressPath(values)
+                    .ifPresent(path -> warn.accept(
+                            path, "directs Kafka clients to this node, which has no Kafka port: set 'listen.kafka'"));
+        }
+    }
+
+    /** The path of the setting that advertises this node to Kafka clients. */
+    private static Optional<String> ownKafkaAddressPath(Values values) {
+        return values.find(Settings.NODE)
+                .flatMap(node -> values.keysUnder("regions").stream()
+                        .filter(region -> values.find(KafkaSettings.ADVERTISED, region, node)
+                                .isPresent())
+                        .map(region -> "regions." + region + ".kafka." + node)
+                        .findFirst())
+                .or(() -> values.find(Settings.OWN_KAFKA_ADDRESS).map(_ -> Settings.OWN_KAFKA_ADDRESS.name()));
     }
 
     private static Optional<String> of(Values.RawValue raw) {

@@ -36,6 +36,17 @@ final class LikelyMistakesTest {
     }
 
     @Test
+    void aNodeThatAdvertisesAKafkaAddressNeedsAKafkaPort() throws Exception {
+        for (String setting : List.of("regions.us.kafka.us-1", "kafka.advertised-address")) {
+            String advertised = setting + ": 127.0.0.1:9092\n";
+
+            warning(advertised).contains("'" + setting + "'", "set 'listen.kafka'");
+            assertThat(load(advertised + "listen.kafka: 127.0.0.1:9092").warnings())
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void aTildeIsTheHomeDirectoryInEveryPath() throws Exception {
         Path home = Files.createDirectory(folder.resolve("home"));
         Files.writeString(home.resolve("token"), "from-home");
