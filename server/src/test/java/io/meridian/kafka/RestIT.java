@@ -115,6 +115,8 @@ class RestIT {
         afterGoodRecord.apply("[".repeat(100)).assertError(413, "nested too deeply");
         rest.post("/produce", "{'topic':'a b','value':'c'}").assertError(400, "invalid topic name");
         rest.post("/produce", "{'value':'c'}").assertError(400, "'topic' is required");
+        afterGoodRecord.apply("{'value':'c','headers':{'a':'b'}}").assertError(400, "array of {key, value}");
+        rest.post("/consume/group", "").assertError(404, "/consume/GROUP/INSTANCE");
         rest.post("/produce", "").assertError(400, "expected a record");
 
         assertThat(fetch(rest, 0).each("value")).containsExactly("a");

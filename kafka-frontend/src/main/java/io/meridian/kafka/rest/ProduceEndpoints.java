@@ -102,11 +102,16 @@ record ProduceEndpoints(RecordProducer producer) {
                 item.optionalText("value").map(encoding::decode).orElse(null),
                 item.get("headers").items().stream()
                         .map(header -> new BatchBuilder.Header(
-                                RecordEncoding.TEXT.decode(header.text("key")),
+                                RecordEncoding.TEXT.decode(keyOf(header)),
                                 header.optionalText("value")
                                         .map(encoding::decode)
                                         .orElse(null)))
                         .toList());
+    }
+
+    private static String keyOf(JsonInput header) {
+        return header.optionalText("key")
+                .orElseThrow(() -> HttpException.badRequest("'headers' must be an array of {key, value}"));
     }
 
     Response produceFromPath(RestCall call) {

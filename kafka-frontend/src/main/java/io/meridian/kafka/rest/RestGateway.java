@@ -111,9 +111,21 @@ public final class RestGateway {
         return PREFLIGHT.now();
     }
 
+    private Routes.Match routeOf(Request request) {
+        try {
+            return routes.require(request.method(), request.rawPath());
+        } catch (HttpException unmatched) {
+            throw unmatched.status().equals(HttpResponseStatus.NOT_FOUND)
+                    ? new HttpException(
+                            HttpResponseStatus.NOT_FOUND,
+                            "not found; a consumer's path is /consume/GROUP/INSTANCE. See docs/kafka-rest.md")
+                    : unmatched;
+        }
+    }
+
     /** Starts the endpoint of an authenticated request. */
     public CompletionStage<Response> handle(Request received, RequestSession session) {
-        Routes.Match match = routes.require(received.method(), received.rawPath());
+        Routes.Match match = routeOf(received);
         Function<RestCall, Response> endpoint = Objects.requireNonNull(endpoints.get(match.route()));
         Request request = new Request(
                         received.method(),
