@@ -26,6 +26,8 @@
     <module>console</module>
     <module>resp-frontend</module>
     <module>rest-frontend</module>
+    <module>graphql</module>
+    <module>edge</module>
     <module>control</module>
     <module>queue</module>
     <module>kafka-frontend</module>
@@ -265,6 +267,18 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>1.7.0</version>
+      </dependency>
+      <!-- Caffeine: the edge node's cache. -->
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>3.2.2</version>
+      </dependency>
+      <!-- graphql-java: parses, validates and executes GraphQL requests. -->
+      <dependency>
+        <groupId>com.graphql-java</groupId>
+        <artifactId>graphql-java</artifactId>
+        <version>26.2</version>
       </dependency>
       <!-- HdrHistogram: latencies in bench. -->
       <dependency>

@@ -48,6 +48,16 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-graphql</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-edge</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-management</artifactId>
       <version>${project.version}</version>
     </dependency>

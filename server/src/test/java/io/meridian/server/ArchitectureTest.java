@@ -82,6 +82,10 @@ final class ArchitectureTest {
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup control.backup.database
 
+            graphql
+
+            edge
+
             queue.destination
             queue.common queue.api queue.json queue.options
             queue.send
@@ -159,6 +163,8 @@ final class ArchitectureTest {
         allows("http");
         allows("console", "http");
         allows("rest", "engine", "http", "metadata", "router");
+        allows("graphql", "engine", "http", "metadata", "rest", "router");
+        allows("edge", "engine", "http", "metadata", "resp", "rest", "router");
         allows("control", "engine", "metadata", "proto", "router", "rpc", "store");
         allows("queue", "control", "engine", "http", "metadata", "proto", "router", "rpc");
         allows("kafka", "control", "engine", "http", "metadata", "proto", "router", "rpc");
@@ -460,6 +466,8 @@ final class ArchitectureTest {
                 "io.meridian.console..",
                 "io.meridian.http..",
                 "io.meridian.rest..",
+                "io.meridian.graphql..",
+                "io.meridian.edge..",
                 "io.meridian.queue..",
                 "io.meridian.kafka..",
                 "io.meridian.management..",
@@ -468,6 +476,8 @@ final class ArchitectureTest {
                 "com.fasterxml.jackson..",
                 "io.meridian.http..",
                 "io.meridian.rest..",
+                "io.meridian.graphql..",
+                "io.meridian.edge..",
                 "io.meridian.control.operation",
                 "io.meridian.queue..",
                 "io.meridian.kafka..",
@@ -483,6 +493,8 @@ final class ArchitectureTest {
                 "io.meridian.kafka.leader",
                 "io.meridian.server..");
         onlyIn("org.apache.kafka..", "io.meridian.kafka..");
+        onlyIn("graphql..", "io.meridian.graphql..");
+        onlyIn("com.github.benmanes..", "io.meridian.edge..");
         onlyIn("software.amazon..", "io.meridian.control.backup");
         onlyIn("io.micrometer..", "io.meridian.server..");
         onlyIn("io.opentelemetry..", "io.meridian.server.trace");
