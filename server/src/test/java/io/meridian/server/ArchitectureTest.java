@@ -84,6 +84,7 @@ final class ArchitectureTest {
 
             graphql
 
+            edge.common edge.origin
             edge
 
             queue.destination
