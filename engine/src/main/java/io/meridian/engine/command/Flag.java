@@ -93,6 +93,11 @@ public enum Flag {
     ESSENTIAL,
     /** Counts neither towards a database's command quotas nor as usage. The time budget still applies. */
     UNMETERED,
+    /**
+     * A read whose reply depends only on its arguments and the values of the keys that it names, so an edge may cache
+     * it until one of them changes or expires.
+     */
+    CACHEABLE,
     /** An internal command between nodes; to clients it is an unknown command. */
     FROM_NODES;
 

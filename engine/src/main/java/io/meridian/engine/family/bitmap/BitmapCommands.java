@@ -2,6 +2,7 @@
 package io.meridian.engine.family.bitmap;
 
 import static io.meridian.engine.command.Family.BITMAP;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -39,10 +40,10 @@ public final class BitmapCommands {
             varyingKey(1, BitField::keyFlags, RW, ACCESS, UPDATE, VARIABLE_FLAGS);
 
     public static final List<Command> ALL = List.of(
-            BITMAP.read("BITCOUNT", -2, key(1), "2.6.0", BitmapCommands::count),
+            BITMAP.read("BITCOUNT", -2, key(1), "2.6.0", BitmapCommands::count, CACHEABLE),
             BITMAP.write("BITFIELD", -2, BITFIELD_KEY, "3.2.0", BitField::change, DENYOOM)
                     .withEvent(KeyEvent.SETBIT),
-            BITMAP.read("BITFIELD_RO", -2, key(1), "6.0.0", BitField::read, FAST),
+            BITMAP.read("BITFIELD_RO", -2, key(1), "6.0.0", BitField::read, FAST, CACHEABLE),
             BITMAP.write(
                             "BITOP",
                             -4,
@@ -51,8 +52,8 @@ public final class BitmapCommands {
                             BitmapCommands::combine,
                             DENYOOM)
                     .withEvent(KeyEvent.SET),
-            BITMAP.read("BITPOS", -3, key(1), "2.8.7", BitmapCommands::position),
-            BITMAP.read("GETBIT", 3, key(1), "2.2.0", BitmapCommands::get, FAST),
+            BITMAP.read("BITPOS", -3, key(1), "2.8.7", BitmapCommands::position, CACHEABLE),
+            BITMAP.read("GETBIT", 3, key(1), "2.2.0", BitmapCommands::get, FAST, CACHEABLE),
             BITMAP.write("SETBIT", 4, key(1, RW, ACCESS, UPDATE), "2.2.0", BitmapCommands::set, DENYOOM));
 
     private static final Reply.Failure BAD_OFFSET =

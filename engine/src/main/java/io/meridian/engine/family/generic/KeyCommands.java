@@ -2,6 +2,7 @@
 package io.meridian.engine.family.generic;
 
 import static io.meridian.engine.command.Family.GENERIC;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -36,11 +37,11 @@ import java.util.Optional;
 /** Commands on keys of any type. */
 public final class KeyCommands {
     public static final List<Command> ALL = List.of(
-            GENERIC.read("EXISTS", -2, keys(1, -1, 1, RO), "1.0.0", KeyCommands::exists, FAST)
+            GENERIC.read("EXISTS", -2, keys(1, -1, 1, RO), "1.0.0", KeyCommands::exists, FAST, CACHEABLE)
                     .withRequestPolicy(RequestPolicy.KEYS_SUM),
             GENERIC.read("TOUCH", -2, keys(1, -1, 1, RO), "3.2.1", KeyCommands::touch, FAST)
                     .withRequestPolicy(RequestPolicy.KEYS_SUM),
-            GENERIC.read("TYPE", 2, key(1, RO), "1.0.0", KeyCommands::type, FAST),
+            GENERIC.read("TYPE", 2, key(1, RO), "1.0.0", KeyCommands::type, FAST, CACHEABLE),
             GENERIC.write("DEL", -2, keys(1, -1, 1, RM, DELETE), "1.0.0", KeyCommands::del)
                     .withRequestPolicy(RequestPolicy.KEYS_SUM),
             GENERIC.write("UNLINK", -2, keys(1, -1, 1, RM, DELETE), "4.0.0", KeyCommands::del, FAST)

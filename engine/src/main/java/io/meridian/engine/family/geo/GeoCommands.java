@@ -2,6 +2,7 @@
 package io.meridian.engine.family.geo;
 
 import static io.meridian.engine.command.Family.GEO;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.KeyFlag.INCOMPLETE;
 import static io.meridian.engine.command.KeyFlag.OW;
@@ -34,21 +35,22 @@ import java.util.function.IntConsumer;
 public final class GeoCommands {
     public static final List<Command> ALL = List.of(
             GEO.write("GEOADD", -5, key(1, RW, UPDATE), "3.2.0", GeoCommands::add, DENYOOM),
-            GEO.read("GEODIST", -4, key(1), "3.2.0", GeoCommands::distance),
+            GEO.read("GEODIST", -4, key(1), "3.2.0", GeoCommands::distance, CACHEABLE),
             GEO.read(
                     "GEOHASH",
                     -2,
                     key(1),
                     "3.2.0",
-                    args -> each(args, Reply.NIL, point -> Reply.Bulk.of(point.geohash()))),
-            GEO.read("GEOPOS", -2, key(1), "3.2.0", args -> each(args, Reply.NIL_ARRAY, GeoPoint::reply)),
+                    args -> each(args, Reply.NIL, point -> Reply.Bulk.of(point.geohash())),
+                    CACHEABLE),
+            GEO.read("GEOPOS", -2, key(1), "3.2.0", args -> each(args, Reply.NIL_ARRAY, GeoPoint::reply), CACHEABLE),
             GEO.write("GEORADIUS", -6, maybeStored(6), "3.2.0", GeoSearch::aroundPointMaybeStored, DENYOOM)
                     .withEvent(KeyEvent.GEORADIUSSTORE),
-            GEO.read("GEORADIUS_RO", -6, key(1), "3.2.10", GeoSearch::aroundPoint),
+            GEO.read("GEORADIUS_RO", -6, key(1), "3.2.10", GeoSearch::aroundPoint, CACHEABLE),
             GEO.write("GEORADIUSBYMEMBER", -5, maybeStored(5), "3.2.0", GeoSearch::aroundMemberMaybeStored, DENYOOM)
                     .withEvent(KeyEvent.GEORADIUSSTORE),
-            GEO.read("GEORADIUSBYMEMBER_RO", -5, key(1), "3.2.10", GeoSearch::aroundMember),
-            GEO.read("GEOSEARCH", -7, key(1), "6.2.0", GeoSearch::search),
+            GEO.read("GEORADIUSBYMEMBER_RO", -5, key(1), "3.2.10", GeoSearch::aroundMember, CACHEABLE),
+            GEO.read("GEOSEARCH", -7, key(1), "6.2.0", GeoSearch::search, CACHEABLE),
             GEO.write(
                     "GEOSEARCHSTORE", -8, and(key(1, OW, UPDATE), key(2)), "6.2.0", GeoSearch::searchStored, DENYOOM));
 

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.hash;
 
 import static io.meridian.engine.command.Family.HASH;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -38,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class HashCommands {
     public static final List<Command> ALL = List.of(
             HASH.write("HDEL", -3, key(1, RW, DELETE), "2.0.0", HashCommands::delete, FAST),
-            HASH.read("HEXISTS", 3, key(1, RO), "2.0.0", HashCommands::exists, FAST),
-            HASH.read("HGET", 3, key(1), "2.0.0", HashCommands::get, FAST),
-            HASH.read("HGETALL", 2, key(1), "2.0.0", HashCommands::getAll),
+            HASH.read("HEXISTS", 3, key(1, RO), "2.0.0", HashCommands::exists, FAST, CACHEABLE),
+            HASH.read("HGET", 3, key(1), "2.0.0", HashCommands::get, FAST, CACHEABLE),
+            HASH.read("HGETALL", 2, key(1), "2.0.0", HashCommands::getAll, CACHEABLE),
             HASH.write("HINCRBY", 4, key(1, RW, ACCESS, UPDATE), "2.0.0", HashCommands::increment, DENYOOM, FAST),
             HASH.write(
                     "HINCRBYFLOAT",
@@ -50,9 +51,9 @@ public final class HashCommands {
                     HashCommands::incrementFloat,
                     DENYOOM,
                     FAST),
-            HASH.read("HKEYS", 2, key(1), "2.0.0", HashCommands::fields),
-            HASH.read("HLEN", 2, key(1, RO), "2.0.0", HashCommands::length, FAST),
-            HASH.read("HMGET", -3, key(1), "2.0.0", HashCommands::getMany, FAST),
+            HASH.read("HKEYS", 2, key(1), "2.0.0", HashCommands::fields, CACHEABLE),
+            HASH.read("HLEN", 2, key(1, RO), "2.0.0", HashCommands::length, FAST, CACHEABLE),
+            HASH.read("HMGET", -3, key(1), "2.0.0", HashCommands::getMany, FAST, CACHEABLE),
             HASH.write("HMSET", -4, key(1, RW, UPDATE), "2.0.0", HashCommands::setMany, DENYOOM, FAST)
                     .withEvent(KeyEvent.HSET),
             HASH.read("HRANDFIELD", -2, key(1), "6.2.0", HashCommands::randomFields),
@@ -60,8 +61,8 @@ public final class HashCommands {
             HASH.write("HSET", -4, key(1, RW, UPDATE), "2.0.0", HashCommands::set, DENYOOM, FAST),
             HASH.write("HSETNX", 4, key(1, RW, INSERT), "2.0.0", HashCommands::setNew, DENYOOM, FAST)
                     .withEvent(KeyEvent.HSET),
-            HASH.read("HSTRLEN", 3, key(1, RO), "3.2.0", HashCommands::valueLength, FAST),
-            HASH.read("HVALS", 2, key(1), "2.0.0", HashCommands::values));
+            HASH.read("HSTRLEN", 3, key(1, RO), "3.2.0", HashCommands::valueLength, FAST, CACHEABLE),
+            HASH.read("HVALS", 2, key(1), "2.0.0", HashCommands::values, CACHEABLE));
 
     private static final Reply.Failure NOT_AN_INTEGER = new Reply.Failure("ERR hash value is not an integer");
     private static final Reply.Failure NOT_A_FLOAT = new Reply.Failure("ERR hash value is not a float");

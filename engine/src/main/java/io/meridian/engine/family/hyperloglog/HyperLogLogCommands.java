@@ -2,6 +2,7 @@
 package io.meridian.engine.family.hyperloglog;
 
 import static io.meridian.engine.command.Family.HYPERLOGLOG;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -31,7 +32,7 @@ import java.util.TreeSet;
 public final class HyperLogLogCommands {
     public static final List<Command> ALL = List.of(
             HYPERLOGLOG.write("PFADD", -2, key(1, RW, INSERT), "2.8.9", HyperLogLogCommands::add, DENYOOM, FAST),
-            HYPERLOGLOG.read("PFCOUNT", -2, keys(1, -1, 1, RW, ACCESS), "2.8.9", HyperLogLogCommands::count),
+            HYPERLOGLOG.read("PFCOUNT", -2, keys(1, -1, 1, RW, ACCESS), "2.8.9", HyperLogLogCommands::count, CACHEABLE),
             HYPERLOGLOG
                     .write(
                             "PFMERGE",

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.json;
 
 import static io.meridian.engine.command.Family.JSON;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
 import static io.meridian.engine.command.KeyFlag.RO;
 import static io.meridian.engine.command.KeySpec.key;
@@ -35,18 +36,18 @@ import java.util.function.Function;
 /** The read-only JSON commands. */
 public final class JsonReads {
     public static final List<Command> ALL = List.of(
-            JSON.read("JSON.ARRINDEX", -4, key(1), "1.0.0", JsonReads::indexOf),
-            JSON.read("JSON.ARRLEN", -2, key(1, RO), "1.0.0", JsonReads::arrayLength),
+            JSON.read("JSON.ARRINDEX", -4, key(1), "1.0.0", JsonReads::indexOf, CACHEABLE),
+            JSON.read("JSON.ARRLEN", -2, key(1, RO), "1.0.0", JsonReads::arrayLength, CACHEABLE),
             JSON.container("JSON.DEBUG", "1.0.0"),
             JSON.local("JSON.DEBUG|HELP", 2, "1.0.0", JsonReads::debugHelp),
             JSON.read("JSON.DEBUG|MEMORY", -3, key(2, RO), "1.0.0", JsonReads::memory),
-            JSON.read("JSON.GET", -2, key(1), "1.0.0", JsonReads::get),
-            JSON.read("JSON.MGET", -3, keys(1, -2, 1, RO, ACCESS), "1.0.0", JsonReads::multiGet),
-            JSON.read("JSON.OBJKEYS", -2, key(1), "1.0.0", JsonReads::names),
-            JSON.read("JSON.OBJLEN", -2, key(1, RO), "1.0.0", JsonReads::objectLength),
-            JSON.read("JSON.RESP", -2, key(1), "1.0.0", JsonReads::asReply),
-            JSON.read("JSON.STRLEN", -2, key(1, RO), "1.0.0", JsonReads::stringLength),
-            JSON.read("JSON.TYPE", -2, key(1, RO), "1.0.0", JsonReads::type));
+            JSON.read("JSON.GET", -2, key(1), "1.0.0", JsonReads::get, CACHEABLE),
+            JSON.read("JSON.MGET", -3, keys(1, -2, 1, RO, ACCESS), "1.0.0", JsonReads::multiGet, CACHEABLE),
+            JSON.read("JSON.OBJKEYS", -2, key(1), "1.0.0", JsonReads::names, CACHEABLE),
+            JSON.read("JSON.OBJLEN", -2, key(1, RO), "1.0.0", JsonReads::objectLength, CACHEABLE),
+            JSON.read("JSON.RESP", -2, key(1), "1.0.0", JsonReads::asReply, CACHEABLE),
+            JSON.read("JSON.STRLEN", -2, key(1, RO), "1.0.0", JsonReads::stringLength, CACHEABLE),
+            JSON.read("JSON.TYPE", -2, key(1, RO), "1.0.0", JsonReads::type, CACHEABLE));
 
     private static final Reply.Failure NO_FORMAT = new Reply.Failure("ERR FORMAT argument is not supported on RESP2");
 

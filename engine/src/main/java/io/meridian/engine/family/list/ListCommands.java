@@ -3,6 +3,7 @@ package io.meridian.engine.family.list;
 
 import static io.meridian.engine.command.Family.LIST;
 import static io.meridian.engine.command.Flag.ADDS_ELEMENTS;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -37,9 +38,9 @@ import java.util.Optional;
 /** The non-blocking list commands. */
 public final class ListCommands {
     public static final List<Command> ALL = List.of(
-            LIST.read("LINDEX", 3, key(1), "1.0.0", ListCommands::index),
+            LIST.read("LINDEX", 3, key(1), "1.0.0", ListCommands::index, CACHEABLE),
             LIST.write("LINSERT", 5, key(1, RW, INSERT), "2.2.0", ListCommands::insert, DENYOOM),
-            LIST.read("LLEN", 2, key(1, RO), "1.0.0", ListCommands::length, FAST),
+            LIST.read("LLEN", 2, key(1, RO), "1.0.0", ListCommands::length, FAST, CACHEABLE),
             LIST.write(
                     "LMOVE",
                     5,
@@ -56,7 +57,7 @@ public final class ListCommands {
                     DENYOOM),
             LIST.write("LMPOP", -4, counted(1, RW, ACCESS, DELETE), "7.0.0", args -> popFromFirst(args, 1)),
             LIST.write("LPOP", -2, key(1, RW, ACCESS, DELETE), "1.0.0", args -> pop(args, End.LEFT), FAST),
-            LIST.read("LPOS", -3, key(1), "6.0.6", ListCommands::positions),
+            LIST.read("LPOS", -3, key(1), "6.0.6", ListCommands::positions, CACHEABLE),
             LIST.write(
                     "LPUSH",
                     -3,
@@ -68,7 +69,7 @@ public final class ListCommands {
                     FAST),
             LIST.write("LPUSHX", -3, key(1, RW, INSERT), "2.2.0", args -> push(args, End.LEFT, false), DENYOOM, FAST)
                     .withEvent(KeyEvent.LPUSH),
-            LIST.read("LRANGE", 4, key(1), "1.0.0", ListCommands::range),
+            LIST.read("LRANGE", 4, key(1), "1.0.0", ListCommands::range, CACHEABLE),
             LIST.write("LREM", 4, key(1, RW, DELETE), "1.0.0", ListCommands::remove),
             LIST.write("LSET", 4, key(1, RW, UPDATE), "1.0.0", ListCommands::set, DENYOOM),
             LIST.write("LTRIM", 4, key(1, RW, DELETE), "1.0.0", ListCommands::trim),

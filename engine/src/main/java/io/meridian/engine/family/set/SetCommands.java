@@ -2,6 +2,7 @@
 package io.meridian.engine.family.set;
 
 import static io.meridian.engine.command.Family.SET;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -40,9 +41,9 @@ import java.util.Optional;
 public final class SetCommands {
     public static final List<Command> ALL = List.of(
             SET.write("SADD", -3, key(1, RW, INSERT), "1.0.0", SetCommands::add, DENYOOM, FAST),
-            SET.read("SCARD", 2, key(1, RO), "1.0.0", SetCommands::size, FAST),
-            SET.read("SDIFF", -2, keys(1, -1, 1), "1.0.0", args -> combine(args, SetAlgebra::difference)),
-            SET.read("SDIFFCARD", -3, counted(1), "8.10.0", SetCardinality::ofDifference),
+            SET.read("SCARD", 2, key(1, RO), "1.0.0", SetCommands::size, FAST, CACHEABLE),
+            SET.read("SDIFF", -2, keys(1, -1, 1), "1.0.0", args -> combine(args, SetAlgebra::difference), CACHEABLE),
+            SET.read("SDIFFCARD", -3, counted(1), "8.10.0", SetCardinality::ofDifference, CACHEABLE),
             SET.write(
                     "SDIFFSTORE",
                     -3,
@@ -50,8 +51,8 @@ public final class SetCommands {
                     "1.0.0",
                     args -> store(args, SetAlgebra::difference),
                     DENYOOM),
-            SET.read("SINTER", -2, keys(1, -1, 1), "1.0.0", args -> combine(args, SetAlgebra::intersection)),
-            SET.read("SINTERCARD", -3, counted(1), "7.0.0", SetCardinality::ofIntersection),
+            SET.read("SINTER", -2, keys(1, -1, 1), "1.0.0", args -> combine(args, SetAlgebra::intersection), CACHEABLE),
+            SET.read("SINTERCARD", -3, counted(1), "7.0.0", SetCardinality::ofIntersection, CACHEABLE),
             SET.write(
                     "SINTERSTORE",
                     -3,
@@ -59,17 +60,17 @@ public final class SetCommands {
                     "1.0.0",
                     args -> store(args, SetAlgebra::intersection),
                     DENYOOM),
-            SET.read("SISMEMBER", 3, key(1, RO), "1.0.0", SetCommands::contains, FAST),
-            SET.read("SMEMBERS", 2, key(1), "1.0.0", SetCommands::all),
-            SET.read("SMISMEMBER", -3, key(1), "6.2.0", SetCommands::containsEach, FAST),
+            SET.read("SISMEMBER", 3, key(1, RO), "1.0.0", SetCommands::contains, FAST, CACHEABLE),
+            SET.read("SMEMBERS", 2, key(1), "1.0.0", SetCommands::all, CACHEABLE),
+            SET.read("SMISMEMBER", -3, key(1), "6.2.0", SetCommands::containsEach, FAST, CACHEABLE),
             SET.write(
                     "SMOVE", 4, and(key(1, RW, ACCESS, DELETE), key(2, RW, INSERT)), "1.0.0", SetCommands::move, FAST),
             SET.write("SPOP", -2, key(1, RW, ACCESS, DELETE), "1.0.0", SetCommands::pop, FAST),
             SET.read("SRANDMEMBER", -2, key(1), "1.0.0", SetCommands::randomMembers),
             SET.write("SREM", -3, key(1, RW, DELETE), "1.0.0", SetCommands::remove, FAST),
             SET.read("SSCAN", -3, key(1), "2.8.0", SetCommands::scan),
-            SET.read("SUNION", -2, keys(1, -1, 1), "1.0.0", args -> combine(args, SetAlgebra::union)),
-            SET.read("SUNIONCARD", -3, counted(1), "8.10.0", SetCardinality::ofUnion),
+            SET.read("SUNION", -2, keys(1, -1, 1), "1.0.0", args -> combine(args, SetAlgebra::union), CACHEABLE),
+            SET.read("SUNIONCARD", -3, counted(1), "8.10.0", SetCardinality::ofUnion, CACHEABLE),
             SET.write(
                     "SUNIONSTORE",
                     -3,

@@ -4,6 +4,7 @@ package io.meridian.engine.family.stream;
 import static io.meridian.engine.command.Family.STREAM;
 import static io.meridian.engine.command.Flag.ADDS_ELEMENTS;
 import static io.meridian.engine.command.Flag.BLOCKING;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -42,13 +43,13 @@ public final class StreamCommands {
             STREAM.write("XDEL", -3, key(1, RW, DELETE), "5.0.0", StreamCommands::delete, FAST),
             STREAM.write("XDELEX", -5, key(1, RW, DELETE), "8.2.0", Deletion::delete, FAST)
                     .withEvent(KeyEvent.XDEL),
-            STREAM.read("XLEN", 2, key(1, RO), "5.0.0", StreamCommands::length, FAST),
-            STREAM.read("XRANGE", -4, key(1), "5.0.0", args -> range(args, true)),
+            STREAM.read("XLEN", 2, key(1, RO), "5.0.0", StreamCommands::length, FAST, CACHEABLE),
+            STREAM.read("XRANGE", -4, key(1), "5.0.0", args -> range(args, true), CACHEABLE),
             STREAM.read("XREAD", -4, streams(1), "5.0.0", StreamReads::read, BLOCKING)
                     .blocking(StreamBlocking::toRead),
             STREAM.write("XREADGROUP", -7, streams(4), "5.0.0", StreamReads::readAsGroup, BLOCKING)
                     .blocking(StreamBlocking::asGroup),
-            STREAM.read("XREVRANGE", -4, key(1), "5.0.0", args -> range(args, false)),
+            STREAM.read("XREVRANGE", -4, key(1), "5.0.0", args -> range(args, false), CACHEABLE),
             STREAM.write("XSETID", -3, key(1, RW, UPDATE), "5.0.0", StreamCommands::setId, DENYOOM, FAST),
             STREAM.write("XTRIM", -4, key(1, RW, DELETE), "5.0.0", StreamCommands::trim));
 

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.string;
 
 import static io.meridian.engine.command.Family.STRING;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -48,13 +49,13 @@ public final class StringCommands {
     private static final List<KeySpec> DELEX_KEY = varyingKey(1, StringKeyFlags::ofDelex, RW, DELETE, VARIABLE_FLAGS);
 
     public static final List<Command> ALL = List.of(
-            STRING.read("GET", 2, key(1), "1.0.0", StringCommands::get, FAST),
-            STRING.read("MGET", -2, keys(1, -1, 1), "1.0.0", StringCommands::mget, FAST)
+            STRING.read("GET", 2, key(1), "1.0.0", StringCommands::get, FAST, CACHEABLE),
+            STRING.read("MGET", -2, keys(1, -1, 1), "1.0.0", StringCommands::mget, FAST, CACHEABLE)
                     .withRequestPolicy(RequestPolicy.KEYS_IN_ORDER),
-            STRING.read("STRLEN", 2, key(1, RO), "2.2.0", StringCommands::strlen, FAST),
-            STRING.read("GETRANGE", 4, key(1), "2.4.0", StringCommands::getrange),
-            STRING.read("SUBSTR", 4, key(1), "1.0.0", StringCommands::getrange),
-            STRING.read("LCS", -3, keys(1, 2, 1), "7.0.0", LcsCommand::lcs),
+            STRING.read("STRLEN", 2, key(1, RO), "2.2.0", StringCommands::strlen, FAST, CACHEABLE),
+            STRING.read("GETRANGE", 4, key(1), "2.4.0", StringCommands::getrange, CACHEABLE),
+            STRING.read("SUBSTR", 4, key(1), "1.0.0", StringCommands::getrange, CACHEABLE),
+            STRING.read("LCS", -3, keys(1, 2, 1), "7.0.0", LcsCommand::lcs, CACHEABLE),
             STRING.write("SET", -3, SET_KEY, "1.0.0", StringCommands::set, DENYOOM),
             STRING.write("SETNX", 3, key(1, OW, INSERT), "1.0.0", StringCommands::setnx, DENYOOM, FAST)
                     .withEvent(KeyEvent.SET),
@@ -77,7 +78,7 @@ public final class StringCommands {
             STRING.write("GETDEL", 2, key(1, RW, ACCESS, DELETE), "6.2.0", StringCommands::getdel, FAST),
             STRING.write("GETEX", -2, key(1, RW, ACCESS, UPDATE), "6.2.0", StringCommands::getex, FAST),
             STRING.write("DELEX", -2, DELEX_KEY, "8.4.0", StringCommands::delex, FAST),
-            STRING.read("DIGEST", 2, key(1), "8.4.0", StringCommands::digest, FAST),
+            STRING.read("DIGEST", 2, key(1), "8.4.0", StringCommands::digest, FAST, CACHEABLE),
             STRING.write("MSETEX", -4, countedPairs(1, OW, UPDATE), "8.4.0", StringCommands::msetex, DENYOOM)
                     .withEvent(KeyEvent.SET),
             STRING.write("APPEND", 3, key(1, RW, INSERT), "2.0.0", StringCommands::append, DENYOOM, FAST),

@@ -3,6 +3,7 @@ package io.meridian.engine.family.zset;
 
 import static io.meridian.engine.command.Family.SORTED_SET;
 import static io.meridian.engine.command.Flag.ADDS_ELEMENTS;
+import static io.meridian.engine.command.Flag.CACHEABLE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.KeyFlag.ACCESS;
@@ -43,9 +44,9 @@ import java.util.function.ToIntFunction;
 public final class SortedSetCommands {
     public static final List<Command> ALL = List.of(
             SORTED_SET.write("ZADD", -4, key(1, RW, UPDATE), "1.2.0", ZaddCommand::add, ADDS_ELEMENTS, DENYOOM, FAST),
-            SORTED_SET.read("ZCARD", 2, key(1, RO), "1.2.0", SortedSetCommands::size, FAST),
-            SORTED_SET.read("ZCOUNT", 4, key(1), "2.0.0", args -> count(args, By.SCORE), FAST),
-            SORTED_SET.read("ZDIFF", -3, counted(1), "6.2.0", args -> combined(args, Kind.DIFFERENCE)),
+            SORTED_SET.read("ZCARD", 2, key(1, RO), "1.2.0", SortedSetCommands::size, FAST, CACHEABLE),
+            SORTED_SET.read("ZCOUNT", 4, key(1), "2.0.0", args -> count(args, By.SCORE), FAST, CACHEABLE),
+            SORTED_SET.read("ZDIFF", -3, counted(1), "6.2.0", args -> combined(args, Kind.DIFFERENCE), CACHEABLE),
             SORTED_SET.write(
                     "ZDIFFSTORE",
                     -4,
@@ -62,8 +63,8 @@ public final class SortedSetCommands {
                     ADDS_ELEMENTS,
                     DENYOOM,
                     FAST),
-            SORTED_SET.read("ZINTER", -3, counted(1), "6.2.0", args -> combined(args, Kind.INTERSECTION)),
-            SORTED_SET.read("ZINTERCARD", -3, counted(1), "7.0.0", SortedSetCommands::countIntersection),
+            SORTED_SET.read("ZINTER", -3, counted(1), "6.2.0", args -> combined(args, Kind.INTERSECTION), CACHEABLE),
+            SORTED_SET.read("ZINTERCARD", -3, counted(1), "7.0.0", SortedSetCommands::countIntersection, CACHEABLE),
             SORTED_SET.write(
                     "ZINTERSTORE",
                     -4,
@@ -71,29 +72,44 @@ public final class SortedSetCommands {
                     "2.0.0",
                     args -> store(args, Kind.INTERSECTION),
                     DENYOOM),
-            SORTED_SET.read("ZLEXCOUNT", 4, key(1), "2.8.9", args -> count(args, By.LEX), FAST),
+            SORTED_SET.read("ZLEXCOUNT", 4, key(1), "2.8.9", args -> count(args, By.LEX), FAST, CACHEABLE),
             SORTED_SET.write("ZMPOP", -4, counted(1, RW, ACCESS, DELETE), "7.0.0", args -> popFromFirst(args, 1)),
-            SORTED_SET.read("ZMSCORE", -3, key(1), "6.2.0", SortedSetCommands::scores, FAST),
+            SORTED_SET.read("ZMSCORE", -3, key(1), "6.2.0", SortedSetCommands::scores, FAST, CACHEABLE),
             SORTED_SET.write("ZPOPMAX", -2, key(1, RW, ACCESS, DELETE), "5.0.0", args -> pop(args, false), FAST),
             SORTED_SET.write("ZPOPMIN", -2, key(1, RW, ACCESS, DELETE), "5.0.0", args -> pop(args, true), FAST),
             SORTED_SET.read("ZRANDMEMBER", -2, key(1), "6.2.0", SortedSetCommands::randomMembers),
-            SORTED_SET.read("ZRANGE", -4, key(1), "1.2.0", RangeCommands::range),
-            SORTED_SET.read("ZRANGEBYLEX", -4, key(1), "2.8.9", args -> RangeCommands.range(args, By.LEX, false)),
-            SORTED_SET.read("ZRANGEBYSCORE", -4, key(1), "1.0.5", args -> RangeCommands.range(args, By.SCORE, false)),
+            SORTED_SET.read("ZRANGE", -4, key(1), "1.2.0", RangeCommands::range, CACHEABLE),
+            SORTED_SET.read(
+                    "ZRANGEBYLEX", -4, key(1), "2.8.9", args -> RangeCommands.range(args, By.LEX, false), CACHEABLE),
+            SORTED_SET.read(
+                    "ZRANGEBYSCORE",
+                    -4,
+                    key(1),
+                    "1.0.5",
+                    args -> RangeCommands.range(args, By.SCORE, false),
+                    CACHEABLE),
             SORTED_SET.write(
                     "ZRANGESTORE", -5, and(key(1, OW, UPDATE), key(2)), "6.2.0", RangeCommands::store, DENYOOM),
-            SORTED_SET.read("ZRANK", -3, key(1), "2.0.0", args -> rank(args, false), FAST),
+            SORTED_SET.read("ZRANK", -3, key(1), "2.0.0", args -> rank(args, false), FAST, CACHEABLE),
             SORTED_SET.write("ZREM", -3, key(1, RW, DELETE), "1.2.0", SortedSetCommands::remove, FAST),
             SORTED_SET.write("ZREMRANGEBYLEX", 4, key(1, RW, DELETE), "2.8.9", args -> removeRange(args, By.LEX)),
             SORTED_SET.write("ZREMRANGEBYRANK", 4, key(1, RW, DELETE), "2.0.0", args -> removeRange(args, By.RANK)),
             SORTED_SET.write("ZREMRANGEBYSCORE", 4, key(1, RW, DELETE), "1.2.0", args -> removeRange(args, By.SCORE)),
-            SORTED_SET.read("ZREVRANGE", -4, key(1), "1.2.0", args -> RangeCommands.range(args, By.RANK, true)),
-            SORTED_SET.read("ZREVRANGEBYLEX", -4, key(1), "2.8.9", args -> RangeCommands.range(args, By.LEX, true)),
-            SORTED_SET.read("ZREVRANGEBYSCORE", -4, key(1), "2.2.0", args -> RangeCommands.range(args, By.SCORE, true)),
-            SORTED_SET.read("ZREVRANK", -3, key(1), "2.0.0", args -> rank(args, true), FAST),
+            SORTED_SET.read(
+                    "ZREVRANGE", -4, key(1), "1.2.0", args -> RangeCommands.range(args, By.RANK, true), CACHEABLE),
+            SORTED_SET.read(
+                    "ZREVRANGEBYLEX", -4, key(1), "2.8.9", args -> RangeCommands.range(args, By.LEX, true), CACHEABLE),
+            SORTED_SET.read(
+                    "ZREVRANGEBYSCORE",
+                    -4,
+                    key(1),
+                    "2.2.0",
+                    args -> RangeCommands.range(args, By.SCORE, true),
+                    CACHEABLE),
+            SORTED_SET.read("ZREVRANK", -3, key(1), "2.0.0", args -> rank(args, true), FAST, CACHEABLE),
             SORTED_SET.read("ZSCAN", -3, key(1), "2.8.0", SortedSetCommands::scan),
-            SORTED_SET.read("ZSCORE", 3, key(1), "1.2.0", SortedSetCommands::score, FAST),
-            SORTED_SET.read("ZUNION", -3, counted(1), "6.2.0", args -> combined(args, Kind.UNION)),
+            SORTED_SET.read("ZSCORE", 3, key(1), "1.2.0", SortedSetCommands::score, FAST, CACHEABLE),
+            SORTED_SET.read("ZUNION", -3, counted(1), "6.2.0", args -> combined(args, Kind.UNION), CACHEABLE),
             SORTED_SET.write(
                     "ZUNIONSTORE",
                     -4,
