@@ -68,6 +68,7 @@ final class ArchitectureTest {
             router.audit router.trace router.token router.budget router.common router.stats router.listener
             router.local router.peer router.route router.acl router.quota router.consistency router.propose
             router.tracking router.pubsub router.script router.feed router.forward router.session router.blocking
+            router.edge.protocol router.edge.registry router.edge
             router.diagnostics router.service router
 
             http

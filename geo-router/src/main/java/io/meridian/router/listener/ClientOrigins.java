@@ -53,26 +53,29 @@ public record ClientOrigins(Proxies proxies, Optional<String> domain) {
     public ClientOrigin ofRequest(ClientOrigin connection, List<String> forwardedFor, List<String> hosts) {
         List<String> endpoints = new ArrayList<>(connection.endpoints());
         for (String host : hosts) {
-            int colon = host.indexOf(':');
-            addEndpoint(colon < 0 ? host : host.substring(0, colon), endpoints);
+            addEndpoint(host, endpoints);
         }
         InetSocketAddress peer = connection.address();
         return new ClientOrigin(
                 peer == null ? null : proxies.clientOf(peer, forwardedFor), endpoints, connection.isUnsigned());
     }
 
-    /**
-     * Adds the database that a host name stands for, if any. Whether that database exists does not matter, so that a
-     * tenant cannot probe for names.
-     */
     private void addEndpoint(String host, List<String> endpoints) {
+        domain.flatMap(wildcard -> endpointOf(host, wildcard)).ifPresent(endpoints::add);
+    }
+
+    /**
+     * The database that a host name, with or without a port, stands for below a wildcard domain. Whether that database
+     * exists does not matter, so that a tenant cannot probe for names.
+     */
+    public static Optional<String> endpointOf(String authority, String domain) {
+        int colon = authority.indexOf(':');
+        String host = colon < 0 ? authority : authority.substring(0, colon);
         int dot = host.indexOf('.');
         int end = host.endsWith(".") ? host.length() - 1 : host.length();
-        if (domain.isPresent()
-                && dot > 0
-                && end - dot - 1 == domain.get().length()
-                && host.regionMatches(true, dot + 1, domain.get(), 0, end - dot - 1)) {
-            endpoints.add(host.substring(0, dot).toLowerCase(Locale.ROOT));
-        }
+        boolean isBelow = dot > 0
+                && end - dot - 1 == domain.length()
+                && host.regionMatches(true, dot + 1, domain, 0, domain.length());
+        return isBelow ? Optional.of(host.substring(0, dot).toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -52,6 +53,15 @@ public final class SessionTokens {
 
     /** Decodes a token; empty unless it is a valid token of this cluster. */
     public Optional<SessionToken> read(String text) {
+        return decode(text, (body, given) -> given == (int) checksum.applyAsLong(body));
+    }
+
+    /** Decodes a token of any cluster, for an edge node, which cannot compute the checksum. */
+    public static Optional<SessionToken> parseUnchecked(String text) {
+        return decode(text, (_, _) -> true);
+    }
+
+    private static Optional<SessionToken> decode(String text, BiPredicate<Bytes, Integer> isChecksumRight) {
         if (text.isEmpty() || text.length() > TEXT_MAX) {
             return Optional.empty();
         }
@@ -66,7 +76,7 @@ public final class SessionTokens {
         }
         Bytes body = Bytes.of(bytes, 0, bytes.length - CHECKSUM_BYTES);
         Bytes tail = Bytes.of(bytes, bytes.length - CHECKSUM_BYTES, CHECKSUM_BYTES);
-        if (new ByteReader(tail).i32() != (int) checksum.applyAsLong(body)) {
+        if (!isChecksumRight.test(body, new ByteReader(tail).i32())) {
             return Optional.empty();
         }
         try {
