@@ -39,8 +39,13 @@ public final class Meridian implements Runnable {
             System.exit(run(usual.get(), new PrintWriter(System.err, true, Charset.defaultCharset())));
         }
         // Picocli reflects over the options of every registered command, which would slow down a node's start.
-        boolean isNode = args.length > 0 && args[0].equals("server");
-        System.exit((isNode ? commandLine(ServerCommand.class) : commandLine()).execute(args));
+        CommandLine line =
+                switch (args.length > 0 ? args[0] : "") {
+                    case "server" -> commandLine(ServerCommand.class);
+                    case "edge" -> commandLine(EdgeCommand.class);
+                    default -> commandLine();
+                };
+        System.exit(line.execute(args));
     }
 
     /** Runs a command whose options are already known, and returns its exit code. */
@@ -55,6 +60,7 @@ public final class Meridian implements Runnable {
     static CommandLine commandLine() {
         return commandLine(
                 ServerCommand.class,
+                EdgeCommand.class,
                 DemoCommand.class,
                 DatabaseCommand.class,
                 ConfigCommand.class,

@@ -64,10 +64,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartException, InterruptedException {
-        // Must precede any DNS lookup. A restarted pod has a new address, and the JVM would cache the old one for 30 s
-        // on top of the name server's TTL.
-        Security.setProperty("networkaddress.cache.ttl", "1");
-        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        shortenDnsCaching();
         ConfigLoader.Loaded loaded = option.load();
         NodeConfig config = loaded.config();
         if (dryRun) {
@@ -92,6 +89,15 @@ final class ServerCommand implements Callable<Integer> {
                 node.endpoints());
         new CountDownLatch(1).await(); // the shutdown hook does the rest
         return ExitCode.OK;
+    }
+
+    /**
+     * Must precede any DNS lookup. A restarted pod has a new address, and the JVM would cache the old one for 30 s on
+     * top of the name server's TTL.
+     */
+    static void shortenDnsCaching() {
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
     private static void stop(Node node) {

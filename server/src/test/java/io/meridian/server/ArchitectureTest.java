@@ -107,7 +107,7 @@ final class ArchitectureTest {
             management.kafka management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
-            server.admin server.info server.node server.cli server.demo server
+            server.admin server.info server.node server.edge server.cli server.demo server
             """;
 
     private static final List<String> PACKAGES = Pattern.compile("\\s+")

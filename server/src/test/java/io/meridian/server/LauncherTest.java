@@ -449,7 +449,7 @@ final class LauncherTest {
             }
         });
         assertThat(expected)
-                .hasSize(8)
+                .hasSize(9)
                 .allSatisfy(line -> assertThat(result.output()).contains("\n" + line));
         assertThat(result.output()).startsWith("Usage: meridian COMMAND\n").contains("\n  test ", "\n  chaos ");
         Files.delete(tree.resolve("pom.xml"));

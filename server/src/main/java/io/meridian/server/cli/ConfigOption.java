@@ -59,12 +59,17 @@ public final class ConfigOption {
         try {
             return reader.read(file(), System.getenv());
         } catch (ConfigException e) {
-            StringBuilder message = new StringBuilder("the configuration is invalid:");
-            e.problems()
-                    .forEach(problem ->
-                            message.append(System.lineSeparator()).append("  ").append(problem));
-            throw new StartException(ExitCode.CONFIG, message.toString(), e);
+            throw refusal(e);
         }
+    }
+
+    /** The failure to start with an invalid configuration; its message lists every problem, one per line. */
+    public static StartException refusal(ConfigException invalid) {
+        StringBuilder message = new StringBuilder("the configuration is invalid:");
+        invalid.problems()
+                .forEach(problem ->
+                        message.append(System.lineSeparator()).append("  ").append(problem));
+        return new StartException(ExitCode.CONFIG, message.toString(), invalid);
     }
 
     /** Rejects unusable certificates; for missing ones, names the command that creates them. */

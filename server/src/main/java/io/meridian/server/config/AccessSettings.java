@@ -45,18 +45,18 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies kafka, Proxies 
             "false",
             "Whether REST requests must be [signed](access.md#signed-requests); bearer tokens are then "
                     + "refused over REST. Needs `management.token-key`. Use the same value on all nodes.");
-    static final Setting<AddressList> TRUSTED = Setting.optional(
+    public static final Setting<AddressList> TRUSTED = Setting.optional(
             "proxies.trusted",
             ADDRESSES,
             "The proxies that may pass on their clients' addresses; see [access.md](access.md#proxies). "
                     + "Any other peer counts as a client itself.");
-    static final Setting<Proxies.Mode> RESP = Setting.withDefault(
+    public static final Setting<Proxies.Mode> RESP = Setting.withDefault(
             "proxies.resp",
             TCP_MODE,
             "none",
             "How trusted proxies pass on addresses at `listen.resp`. With `proxy-protocol`, each of "
                     + "their connections must start with a PROXY header, version 1 or 2.");
-    static final Setting<Proxies.Mode> REST = Setting.withDefault(
+    public static final Setting<Proxies.Mode> REST = Setting.withDefault(
             "proxies.rest",
             HTTP_MODE,
             "none",

@@ -2,6 +2,7 @@
 package io.meridian.server.config;
 
 import io.meridian.server.config.schema.Problem;
+import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.Values;
 import io.meridian.store.files.FileErrors;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Builds a {@link NodeConfig} from a file and the environment, or reports everything that is wrong with them. */
 public final class ConfigLoader {
@@ -41,8 +43,8 @@ public final class ConfigLoader {
             throws ConfigException {
         Values values = new Values();
         List<Problem> problems = new ArrayList<>();
-        YamlReader.read(name, yaml, values, problems);
-        Environment.read(environment, values, problems);
+        YamlReader.read(Settings.ALL, name, yaml, values, problems);
+        Environment.read(Settings.ALL, environment, values, problems);
         throwIfAny(problems);
         List<Problem> warnings = new ArrayList<>();
         HomePaths.expand(values, folder, environment, problems, warnings);
@@ -63,13 +65,42 @@ public final class ConfigLoader {
     public static NodeHosts hosts(Path file, Map<String, String> environment) throws ConfigException {
         Values values = new Values();
         List<Problem> problems = new ArrayList<>();
-        YamlReader.read(file.toString(), text(file), values, problems);
-        Environment.read(environment, values, problems);
+        YamlReader.read(Settings.ALL, file.toString(), text(file), values, problems);
+        Environment.read(Settings.ALL, environment, values, problems);
         throwIfAny(problems);
         NodeConfigBuilder builder = new NodeConfigBuilder(values, Path.of(""), environment, problems);
         builder.findMissingOfCluster();
         throwIfAny(problems);
         return builder.hosts();
+    }
+
+    /**
+     * Reads the values of another table of settings than a node's, and validates each against its type.
+     *
+     * @param options override the environment, which overrides the file
+     */
+    public static Values values(
+            List<Setting<?>> settings,
+            Optional<Path> file,
+            Map<String, String> environment,
+            List<Values.RawValue> options)
+            throws ConfigException {
+        Values values = new Values();
+        List<Problem> problems = new ArrayList<>();
+        if (file.isPresent()) {
+            YamlReader.read(settings, file.get().toString(), text(file.get()), values, problems);
+        } else {
+            values.putSection("", "the command line");
+        }
+        Environment.read(settings, environment, values, problems);
+        for (Values.RawValue option : options) {
+            String name = option.setting().name();
+            YamlReader.check(name, option.setting(), option.text(), option.where())
+                    .ifPresent(problems::add);
+            values.put(name, option);
+        }
+        throwIfAny(problems);
+        return values;
     }
 
     private static void throwIfAny(List<Problem> problems) throws ConfigException {

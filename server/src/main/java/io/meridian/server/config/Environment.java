@@ -37,9 +37,9 @@ final class Environment {
     private Environment() {}
 
     /** Overrides the file's values with the variables. */
-    static void read(Map<String, String> variables, Values into, List<Problem> problems) {
+    static void read(List<Setting<?>> settings, Map<String, String> variables, Values into, List<Problem> problems) {
         Map<String, Setting<?>> known = new TreeMap<>();
-        for (Setting<?> setting : Settings.ALL) {
+        for (Setting<?> setting : settings) {
             setting.variable().ifPresent(name -> known.put(name, setting));
             setting.aliasVariable().ifPresent(name -> known.put(name, setting));
         }

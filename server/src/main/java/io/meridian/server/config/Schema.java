@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /** The settings as a tree in the shape of the file: settings are leaves, and sections are inner nodes. */
 sealed interface Schema {
     /** The whole file. */
-    static Section root() {
+    static Section root(List<Setting<?>> settings) {
         Section root = new Section(new LinkedHashMap<>(), new HashMap<>());
-        for (Setting<?> setting : Settings.ALL) {
+        for (Setting<?> setting : settings) {
             Section section = root;
             List<String> parts = setting.parts();
             for (String part : parts.subList(0, parts.size() - 1)) {

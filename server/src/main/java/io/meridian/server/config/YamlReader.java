@@ -37,6 +37,7 @@ final class YamlReader {
     private static final Set<Tag> TAGS =
             Set.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.TIMESTAMP, Tag.MERGE, Tag.MAP);
 
+    private final List<Setting<?>> settings;
     private final String file;
     private final List<Problem> problems;
     private final Values values;
@@ -47,14 +48,15 @@ final class YamlReader {
     /** A key as it is written in the file. */
     private record Key(String path, String where) {}
 
-    private YamlReader(String file, List<Problem> problems, Values values) {
+    private YamlReader(List<Setting<?>> settings, String file, List<Problem> problems, Values values) {
+        this.settings = settings;
         this.file = file;
         this.problems = problems;
         this.values = values;
     }
 
-    static void read(String file, String yaml, Values into, List<Problem> problems) {
-        new YamlReader(file, problems, into).read(yaml);
+    static void read(List<Setting<?>> settings, String file, String yaml, Values into, List<Problem> problems) {
+        new YamlReader(settings, file, problems, into).read(yaml);
     }
 
     private void read(String yaml) {
@@ -77,7 +79,7 @@ final class YamlReader {
         if (documents.size() > 1) {
             problems.add(new Problem(where(documents.get(1)), "expected one YAML document, not several"));
         } else if (!documents.isEmpty()) {
-            readSection("", Schema.root(), documents.getFirst());
+            readSection("", Schema.root(settings), documents.getFirst());
         }
     }
 
@@ -188,13 +190,13 @@ final class YamlReader {
         return true;
     }
 
-    private static String unknown(String path, String name, Schema.Section section) {
+    private String unknown(String path, String name, Schema.Section section) {
         String start = "unknown setting " + quoted(join(path, name));
         String near = Suggestion.nearest(name.split("\\.", 2)[0], section.acceptedKeys(), section::primaryName);
         if (!near.isEmpty()) {
             return start + near;
         }
-        return Settings.ALL.stream()
+        return settings.stream()
                 .filter(setting -> Stream.concat(Stream.of(setting.name()), setting.alias().stream())
                         .anyMatch(known -> known.endsWith("." + name)))
                 .findFirst()

@@ -43,6 +43,9 @@ public final class Meters implements MetricRegistry, AutoCloseable {
     private volatile @Nullable Exposition exposition;
     private boolean isClosed;
 
+    /** Creates a registry without metrics. */
+    public Meters() {}
+
     /** The arguments become the labels of {@code meridian_node}. */
     public Meters(String cluster, String region, String node, String version) {
         Map<String, String> labels =
