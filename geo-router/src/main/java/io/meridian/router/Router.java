@@ -20,6 +20,7 @@ import io.meridian.router.common.PartitionReader;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.router.diagnostics.DatabaseInspector;
 import io.meridian.router.diagnostics.NodeInspector;
+import io.meridian.router.edge.registry.Edges;
 import io.meridian.router.feed.FeedSender;
 import io.meridian.router.feed.RemoteReplicas;
 import io.meridian.router.local.BlockedClients;
@@ -193,6 +194,7 @@ public final class Router {
                 traffic,
                 counters,
                 monitors,
+                new Edges(environment::nanos, counters.audit()),
                 new TrackingContext(interests, remotes::covers, sessions::invalidate, remoteClients),
                 new PubSub(registry, reports, new SubscriberQuery(context, layouts, peers, longReads)),
                 new ScriptCache(context, peers),
@@ -293,6 +295,10 @@ public final class Router {
 
     public DatabaseInspector diagnostics() {
         return diagnostics;
+    }
+
+    public Edges edges() {
+        return parts.edges();
     }
 
     public Metering metering() {

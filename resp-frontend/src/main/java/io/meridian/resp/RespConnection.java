@@ -412,7 +412,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         refuse(new Reply.Failure(line));
     }
 
-    private void refuse(Reply.Failure reply) {
+    void refuse(Reply.Failure reply) {
         LOG.debug("{}: {}", remoteAddress(), reply.line());
         output().append(mode == ReplyMode.OFF, reply);
         stopInput(InputState.REFUSED);

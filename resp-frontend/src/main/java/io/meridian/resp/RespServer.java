@@ -2,6 +2,7 @@
 package io.meridian.resp;
 
 import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
 import io.meridian.router.Router;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
@@ -20,6 +21,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -35,6 +37,9 @@ public final class RespServer implements AutoCloseable {
     private static final byte[] NEEDS_TLS = "-ERR this port requires TLS: connect with rediss:// or redis-cli --tls\r\n"
             .getBytes(StandardCharsets.ISO_8859_1);
 
+    private static final Reply.Failure NO_REST_PORT =
+            new Reply.Failure("ERR this node has no open REST port, so it cannot serve MERIDIAN EDGE HTTP");
+
     private static final long FLUSH_MILLIS = 1_000;
     private static final long POLL_NANOS = 1_000_000;
 
@@ -44,6 +49,13 @@ public final class RespServer implements AutoCloseable {
     private final InputBudget inputBudget;
     private final ClientOrigins origins;
     private final ClientPort port;
+    private volatile TunnelTarget tunnels = (_, _) -> Optional.of(NO_REST_PORT);
+
+    /** The server that takes over the connections which start with {@code MERIDIAN EDGE HTTP}. */
+    public interface TunnelTarget {
+        /** Appends its handlers to the channel, or returns an error; see {@link ClientPort#takeOver}. */
+        Optional<Reply.Failure> takeOver(Channel channel, ClientPort from);
+    }
 
     /**
      * Binds the address and starts accepting connections.
@@ -89,7 +101,17 @@ public final class RespServer implements AutoCloseable {
     private void initConnection(Channel channel) {
         RespLoop loop =
                 loops.computeIfAbsent(channel.eventLoop(), _ -> new RespLoop(inputBudget, router.requestBudget()));
-        channel.pipeline().addLast(new RespConnection(limits, origins, loop, router.loopContext(channel.eventLoop())));
+        RespConnection connection = new RespConnection(limits, origins, loop, router.loopContext(channel.eventLoop()));
+        channel.pipeline().addLast(new TunnelSwitch(connection, this::openTunnel), connection);
+    }
+
+    private Optional<Reply.Failure> openTunnel(Channel channel) {
+        return router.edges().refusal(origins.of(channel)).or(() -> tunnels.takeOver(channel, port));
+    }
+
+    /** Lets edge nodes open HTTP tunnels. Until then they get an error. */
+    public void serveTunnels(TunnelTarget target) {
+        tunnels = target;
     }
 
     public InetSocketAddress address() {

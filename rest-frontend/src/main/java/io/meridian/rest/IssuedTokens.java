@@ -2,6 +2,7 @@
 package io.meridian.rest;
 
 import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.token.SessionToken;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,12 +31,13 @@ final class IssuedTokens {
 
     /**
      * Identifies a client by its credentials and its address. The port is omitted, because it differs for each
-     * connection.
+     * connection. Behind an edge it has both addresses, so that an edge cannot speak for a client elsewhere.
      */
     record Client(String database, String user, String host) {
-        static Client of(Access access, String remoteAddress) {
-            int port = remoteAddress.lastIndexOf(':');
-            return new Client(access.database(), access.user(), remoteAddress.substring(0, Math.max(0, port)));
+        static Client of(Access access, ClientOrigin origin) {
+            String address = origin.auditText();
+            return new Client(
+                    access.database(), access.user(), address.substring(0, Math.max(0, address.lastIndexOf(':'))));
         }
     }
 

@@ -175,7 +175,7 @@ final class RequestAssembler {
         bodyLength = 0;
         ClientOrigin origin;
         try {
-            origin = connection.originOf(request.headers());
+            origin = connection.origins().of(request.headers());
         } catch (IllegalArgumentException malformed) {
             head = RestRequest.ofUnauthenticated(request);
             refuse(HttpResponseStatus.BAD_REQUEST, "ERR " + malformed.getMessage());
@@ -219,8 +219,7 @@ final class RequestAssembler {
             kept = RestRequest.ofUnauthenticated(request);
         }
         head = kept;
-        if (acceptHead(request, refusal)
-                && (match == null || acceptRoute(match, kept, request.uri(), origin, routeAccess))) {
+        if (acceptHead(request, refusal) && (match == null || acceptRoute(match, kept, request, origin, routeAccess))) {
             expectBody(request);
         }
     }
@@ -308,8 +307,10 @@ final class RequestAssembler {
         }
         Optional<SignatureVerifier.Verified> verified;
         try {
-            verified =
-                    server.signatures().verify(request, connection.peer(origin).isTls());
+            verified = server.signatures()
+                    .verify(
+                            request,
+                            connection.origins().peer(origin, request.headers()).isTls());
         } catch (RestException invalid) {
             RequestSettings.auditInvalidSignature(origin, connection);
             throw invalid;
@@ -325,8 +326,9 @@ final class RequestAssembler {
 
     /** Lets a route accept a request, with the access of its token. Returns false if it was refused. */
     private boolean acceptRoute(
-            Routes.Match match, RestRequest kept, String target, ClientOrigin origin, Optional<Access> access) {
+            Routes.Match match, RestRequest kept, HttpRequest request, ClientOrigin origin, Optional<Access> access) {
         Route route = match.route();
+        String target = request.uri();
         int max = RestRequest.UNAUTHENTICATED_TEXT_MAX;
         if (!route.isAuthenticated() && RequestTarget.query(target).length() > max) {
             refuse(HttpResponseStatus.REQUEST_URI_TOO_LONG, RestErrors.queryTooLong(max));
@@ -342,7 +344,7 @@ final class RequestAssembler {
                 kept.query(),
                 kept.headers(),
                 match.rawParameters(),
-                connection.peer(origin));
+                connection.origins().peer(origin, request.headers()));
         try {
             head = kept.routedTo(Call.accept(route, routed.withPrincipal(access)));
         } catch (RuntimeException rejected) {

@@ -88,13 +88,13 @@ final class RequestSettings {
 
     /** Audits a failed authentication, and returns its error. */
     static RestException unauthorized(ClientOrigin origin, RestConnection connection) {
-        audit(AuditEvent.deniedLogin("", origin.addressText(), AUDITED_AS), connection);
+        audit(AuditEvent.deniedLogin("", origin.auditText(), AUDITED_AS), connection);
         return RestException.of(RestErrors.UNAUTHORIZED);
     }
 
     /** Audits a signature that is invalid whichever key made it. */
     static void auditInvalidSignature(ClientOrigin origin, RestConnection connection) {
-        AuditEvent denied = AuditEvent.deniedLogin("", origin.addressText(), AUDITED_AS);
+        AuditEvent denied = AuditEvent.deniedLogin("", origin.auditText(), AUDITED_AS);
         audit(denied.ended(denied.result(), "invalid signature"), connection);
     }
 
@@ -126,7 +126,7 @@ final class RequestSettings {
             connection
                     .server()
                     .issuedTokens()
-                    .of(IssuedTokens.Client.of(access, connection.remoteAddress()))
+                    .of(IssuedTokens.Client.of(access, connection.origin()))
                     .ifPresent(session.consistencyControl()::raise);
         }
     }
@@ -151,7 +151,7 @@ final class RequestSettings {
                     .server()
                     .issuedTokens()
                     .record(
-                            IssuedTokens.Client.of(access, connection.remoteAddress()),
+                            IssuedTokens.Client.of(access, connection.origin()),
                             session.consistencyControl().seen());
         }
     }

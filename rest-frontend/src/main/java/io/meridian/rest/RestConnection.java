@@ -3,7 +3,6 @@ package io.meridian.rest;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Session.ReplyMode;
-import io.meridian.http.Peer;
 import io.meridian.rest.events.EventFeed;
 import io.meridian.rest.events.EventStream;
 import io.meridian.rest.events.FeedContext;
@@ -22,16 +21,12 @@ import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.consistency.ReadConsistency;
-import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
-import io.meridian.router.listener.Proxies;
 import io.meridian.router.stats.Traffic;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -71,20 +66,19 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     private long queuedBytes;
     private @Nullable ChannelHandlerContext context;
     private @Nullable RouterSession session;
-    private ClientOrigin connectionOrigin = ClientOrigin.UNKNOWN;
+    private @Nullable RequestOrigins origins;
     // The origin of the request whose access the session has. Behind a proxy, each request may have another.
     private volatile ClientOrigin origin = ClientOrigin.UNKNOWN;
     private @Nullable Exchange running;
 
     // Set when the response is an event stream, which makes its request the last one.
     private @Nullable EventStream events;
-    // Since when a blocked request has held body budget that other connections are waiting for; otherwise null.
-    private @Nullable Long blockingOthersSinceNanos;
     private boolean advancing;
     private boolean paused;
     private boolean flushScheduled;
     private boolean closing;
     private boolean isOutputEnded;
+    private boolean awaitsNewSession;
 
     /**
      * @param json shared by the connections of one event loop
@@ -107,14 +101,19 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         this.budget = budget;
         this.admission = admission;
         this.assembler = new RequestAssembler(this, timeouts, wire, budget);
-        timeouts.whileBusy(now -> orFail(() -> abortIfBlockingOthers(now)));
+        HeldBudgetTimeout held = new HeldBudgetTimeout(budget, server.router().requestTimeoutMillis());
+        timeouts.whileBusy(now -> orFail(() -> held.check(running, now)));
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
-        connectionOrigin = server.origins().of(ctx.channel()).withUnsigned(true);
-        origin = connectionOrigin;
+        origins = new RequestOrigins(server.origins(), ctx.channel(), admission);
+        openSession();
+    }
+
+    private void openSession() {
+        origin = origins().ofConnection();
         session = loopContext.open(Frontend.REST, this);
     }
 
@@ -198,6 +197,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         try {
             while (!isBusy()
                     && !closing
+                    && !awaitsNewSession
                     && !server.isOutputShutDown()
                     && context != null
                     && context.channel().isWritable()) {
@@ -237,19 +237,6 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
             running = new CommandExchange(this, request, Objects.requireNonNull(session));
         }
         orFail(running::start);
-    }
-
-    /** Aborts the current request once others have waited for its budget for a full request timeout. */
-    private void abortIfBlockingOthers(long nowNanos) {
-        Exchange exchange = running;
-        if (exchange == null || !exchange.hasDeferredCommands() || !budget.isBlockingOthers()) {
-            blockingOthersSinceNanos = null;
-        } else if (blockingOthersSinceNanos == null) {
-            blockingOthersSinceNanos = nowNanos;
-        } else if (nowNanos - blockingOthersSinceNanos
-                >= TimeUnit.MILLISECONDS.toNanos(server.router().requestTimeoutMillis())) {
-            exchange.abort();
-        }
     }
 
     /** Answers the current request with an event stream. The first event carries its command's reply or error. */
@@ -353,7 +340,22 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         Exchange answered = running;
         finishRequest(request);
         write(response, request, answered);
+        if (origins().isTunnel()) {
+            // The session may be in the middle of a reply now.
+            awaitsNewSession = true;
+            run(this::replaceSession);
+        }
         startNext();
+    }
+
+    /** Clients share a tunnel, so none may inherit another's minimum indexes, waits or revocation. */
+    private void replaceSession() {
+        if (!isClosed()) {
+            Objects.requireNonNull(session).close();
+            openSession();
+            awaitsNewSession = false;
+            startNext();
+        }
     }
 
     private void write(RestResponse response, RestRequest request, @Nullable Exchange answered) {
@@ -465,21 +467,8 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         return context == null;
     }
 
-    /** Throws IllegalArgumentException if a trusted proxy has sent an invalid address. */
-    ClientOrigin originOf(HttpHeaders headers) {
-        if (admission != null) {
-            return admission.origin();
-        }
-        ClientOrigins origins = server.origins();
-        return origins.dependsOnHeaders(connectionOrigin)
-                ? origins.ofRequest(
-                        connectionOrigin, headers.getAll(Proxies.FORWARDED_FOR), headers.getAll(HttpHeaderNames.HOST))
-                : connectionOrigin;
-    }
-
-    Peer peer(ClientOrigin of) {
-        Peer socket = Peer.of(Objects.requireNonNull(context).channel());
-        return socket.withRemote(Objects.requireNonNullElse(of.address(), socket.remote()));
+    RequestOrigins origins() {
+        return Objects.requireNonNull(origins);
     }
 
     /** Gives the session to the client of a request. */

@@ -48,6 +48,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -59,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 /** The REST port: accepts connections from HTTP clients. */
 public final class RestServer implements AutoCloseable {
     private static final int READ_BYTES_MAX = 32 * 1024;
+    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(16 * 1024, 48 * 1024);
 
     private static final long FLUSH_MILLIS = 1_000;
     private static final long POLL_NANOS = 5_000_000;
@@ -184,8 +186,7 @@ public final class RestServer implements AutoCloseable {
                         .childOption(
                                 ChannelOption.RECVBUF_ALLOCATOR,
                                 new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX))
-                        .childOption(
-                                ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(16 * 1024, 48 * 1024)),
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK),
                 address,
                 tls,
                 origins.proxies(),
@@ -202,14 +203,36 @@ public final class RestServer implements AutoCloseable {
         channel.pipeline()
                 .addLast(timeouts)
                 .addLast(new HttpVersionSwitch(
-                        pipeline -> {
-                            BodyBudget budget = new BodyBudget(channel, router.requestBudget(), this::isStopped);
-                            pipeline.addLast(budget)
-                                    .addLast(new StrictRequestDecoder(limits.headerBytesMax()))
-                                    .addLast(new RestConnection(
-                                            this, loopContext, timeouts, json, Http1Wire.INSTANCE, budget, null));
-                        },
+                        _ -> installHttp1(channel, timeouts),
                         pipeline -> installHttp2(pipeline, loopContext, timeouts, json)));
+    }
+
+    private void installHttp1(Channel channel, Timeouts timeouts) {
+        EventLoop loop = channel.eventLoop();
+        BodyBudget budget = new BodyBudget(channel, router.requestBudget(), this::isStopped);
+        channel.pipeline()
+                .addLast(budget)
+                .addLast(new StrictRequestDecoder(limits.headerBytesMax()))
+                .addLast(new RestConnection(
+                        this, router.loopContext(loop), timeouts, jsonOf(loop), Http1Wire.INSTANCE, budget, null));
+    }
+
+    /**
+     * Takes over a connection of another port as an edge node's tunnel, and appends the handlers for HTTP/1.1. The
+     * caller removes its own handlers, and then fires channelActive.
+     *
+     * @return see {@link ClientPort#takeOver}
+     */
+    public Optional<Reply.Failure> takeOverTunnel(Channel channel, ClientPort from) {
+        Optional<Reply.Failure> refusal = port.takeOver(channel, from);
+        if (refusal.isEmpty()) {
+            channel.attr(RequestOrigins.TUNNEL).set(true);
+            channel.config().setWriteBufferWaterMark(WATER_MARK).setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+            Timeouts timeouts = newTimeouts();
+            channel.pipeline().addLast(timeouts);
+            installHttp1(channel, timeouts);
+        }
+        return refusal;
     }
 
     void installHttp2(ChannelPipeline pipeline, LoopContext loopContext, Timeouts timeouts, JsonReplies json) {

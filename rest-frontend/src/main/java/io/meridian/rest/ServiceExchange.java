@@ -246,6 +246,11 @@ final class ServiceExchange implements Exchange {
         }
 
         @Override
+        public String auditAddress() {
+            return request.origin().auditText();
+        }
+
+        @Override
         public boolean isGuest() {
             return isGuest;
         }

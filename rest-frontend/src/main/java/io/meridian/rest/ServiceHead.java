@@ -58,7 +58,7 @@ record ServiceHead(RestRequest request, int bodyBytesMax, int budgetKey) {
                 RequestTarget.query(request.uri()),
                 request.headers(),
                 Map.of(),
-                connection.peer(origin));
+                connection.origins().peer(origin, request.headers()));
         RestLimits limits = connection.limits();
         // A body becomes one command, but JSON may take more space than the command.
         int bytesMax = (int) Math.min(limits.bodyBytesMax(), 2L * limits.requestBytesMax());

@@ -15,8 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param address the client's own, even if it connected through a trusted proxy; null if it is unknown
  * @param endpoints the databases that its TLS server name and its Host header name below the wildcard domain
  * @param isUnsigned whether it sent a REST request with a bearer token
+ * @param edgeClient the address of the client behind an edge node, as that edge reports it; null without an edge.
+ *     Anybody can run an edge, so this only restricts further, and {@code address} is the edge's
  */
-public record ClientOrigin(@Nullable InetSocketAddress address, List<String> endpoints, boolean isUnsigned) {
+public record ClientOrigin(
+        @Nullable InetSocketAddress address,
+        List<String> endpoints,
+        boolean isUnsigned,
+        @Nullable InetSocketAddress edgeClient) {
     public static final ClientOrigin UNKNOWN = at(null);
 
     /** Why a database refuses a valid credential. */
@@ -36,13 +42,22 @@ public record ClientOrigin(@Nullable InetSocketAddress address, List<String> end
         endpoints = List.copyOf(endpoints);
     }
 
+    /** A client that is not behind an edge. */
+    public ClientOrigin(@Nullable InetSocketAddress address, List<String> endpoints, boolean isUnsigned) {
+        this(address, endpoints, isUnsigned, null);
+    }
+
     /** A client to which only the allow-list applies. */
     public static ClientOrigin at(@Nullable InetSocketAddress address) {
         return new ClientOrigin(address, List.of(), false);
     }
 
     public ClientOrigin withUnsigned(boolean unsigned) {
-        return new ClientOrigin(address, endpoints, unsigned);
+        return new ClientOrigin(address, endpoints, unsigned, edgeClient);
+    }
+
+    public ClientOrigin withEdgeClient(InetSocketAddress client) {
+        return new ClientOrigin(address, endpoints, isUnsigned, client);
     }
 
     /**
@@ -50,7 +65,8 @@ public record ClientOrigin(@Nullable InetSocketAddress address, List<String> end
      * be answered as if its credential were wrong, so that a stolen one cannot be tested from outside.
      */
     public Optional<Refusal> refusal(String database, AccessPolicy policy) {
-        if (!policy.allows(address == null ? null : address.getAddress())) {
+        if (!policy.allows(address == null ? null : address.getAddress())
+                || (edgeClient != null && !policy.allows(edgeClient.getAddress()))) {
             return Optional.of(Refusal.ADDRESS);
         }
         for (int i = 0; i < endpoints.size(); i++) {
@@ -72,7 +88,7 @@ public record ClientOrigin(@Nullable InetSocketAddress address, List<String> end
                 AuditEvent.Kind.LOGIN,
                 access.user(),
                 access.database(),
-                addressText(),
+                auditText(),
                 what,
                 AuditEvent.Result.DENIED,
                 reason);
@@ -81,5 +97,12 @@ public record ClientOrigin(@Nullable InetSocketAddress address, List<String> end
     /** The address as {@code "192.0.2.7:51312"} or {@code "[::1]:51312"}; empty if it is unknown. */
     public String addressText() {
         return address == null ? "" : NetUtil.toSocketAddressString(address);
+    }
+
+    /** Like {@link #addressText}, but {@code "192.0.2.7 via 10.0.0.7:51312"} for the client of an edge. */
+    public String auditText() {
+        return edgeClient == null
+                ? addressText()
+                : NetUtil.toAddressString(edgeClient.getAddress()) + " via " + addressText();
     }
 }

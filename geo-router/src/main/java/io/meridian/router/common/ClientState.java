@@ -230,6 +230,12 @@ public final class ClientState implements Session.Client {
         return own != NO_DATABASE && own == other.databaseId;
     }
 
+    /** The client's address for the audit log; see {@link ClientOrigin#auditText}. */
+    public String auditAddress() {
+        ClientOrigin origin = connection.origin();
+        return origin.edgeClient() == null ? connection.remoteAddress() : origin.auditText();
+    }
+
     @Override
     public Session.Caller caller() {
         return new Session.Caller(connection.remoteAddress(), connection.localAddress(), ageSeconds());

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.listener;
 
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.Incident;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
@@ -18,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -45,6 +49,7 @@ public final class ClientPort implements AutoCloseable {
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger rejecting = new AtomicInteger();
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ChannelFutureListener onClosed;
     private final Channel listening;
     private volatile boolean stopped;
 
@@ -80,6 +85,10 @@ public final class ClientPort implements AutoCloseable {
         this.connectionsMax = connectionsMax;
         this.counters = counters;
         this.protocol = protocol;
+        this.onClosed = _ -> {
+            connections.decrementAndGet();
+            counters.disconnected();
+        };
         var bound = sockets.option(ChannelOption.SO_BACKLOG, 1024)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 // A client may vanish while its command is blocked, and without keepalive no packet would reveal that.
@@ -102,18 +111,13 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (connections.incrementAndGet() > connectionsMax.getAsInt()) {
-            connections.decrementAndGet();
-            counters.count(Incident.REJECTED_CONNECTION);
+        if (!tryCount()) {
             reject(channel);
             return;
         }
         counters.connected();
         // This runs however the connection ends, even if it never became active.
-        var _ = channel.closeFuture().addListener(_ -> {
-            connections.decrementAndGet();
-            counters.disconnected();
-        });
+        var _ = channel.closeFuture().addListener(onClosed);
         open.add(channel);
         if (stopped) {
             var _ = channel.close();
@@ -122,6 +126,42 @@ public final class ClientPort implements AutoCloseable {
         proxies.install(channel);
         tls.install(channel, protocol.needsTls());
         protocol.serve().accept(channel);
+    }
+
+    /** Counts another connection, unless that would exceed the limit. */
+    private boolean tryCount() {
+        if (connections.incrementAndGet() > connectionsMax.getAsInt()) {
+            connections.decrementAndGet();
+            counters.count(Incident.REJECTED_CONNECTION);
+            return false;
+        }
+        return true;
+    }
+
+    /**
+     * Takes over an open connection of another port, on that connection's event loop. From then on it counts against
+     * this port's limit, and stops with this port. The caller replaces its handlers.
+     *
+     * @return the error for the client if this port refuses the connection, which then stays with the other
+     */
+    public Optional<Reply.Failure> takeOver(Channel channel, ClientPort from) {
+        if (!tls.allows(channel.pipeline())) {
+            return Optional.of(new Reply.Failure("ERR the " + protocol.name() + " port requires TLS"));
+        }
+        if (!tryCount()) {
+            return Optional.of(Errors.TOO_MANY_CLIENTS);
+        }
+        // Add it first, so that a concurrent stopReading either finds it or is noticed here.
+        open.add(channel);
+        if (stopped) {
+            open.remove(channel);
+            connections.decrementAndGet();
+            return Optional.of(new Reply.Failure("ERR this node is stopping"));
+        }
+        from.open.remove(channel);
+        from.connections.decrementAndGet();
+        var _ = channel.closeFuture().removeListener(from.onClosed).addListener(onClosed);
+        return Optional.empty();
     }
 
     private void reject(Channel channel) {

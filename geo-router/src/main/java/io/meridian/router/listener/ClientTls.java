@@ -72,6 +72,11 @@ public final class ClientTls {
         return tls != null;
     }
 
+    /** Whether this mode allows a connection whose client has already sent something. */
+    boolean allows(ChannelPipeline pipeline) {
+        return !isRequired || pipeline.get(SslHandler.class) != null;
+    }
+
     /** Whether a client is known to use plaintext, even if it has sent nothing yet. */
     static boolean isPlain(ChannelPipeline pipeline) {
         return pipeline.get(TlsDetector.class) == null && pipeline.get(SslHandler.class) == null;

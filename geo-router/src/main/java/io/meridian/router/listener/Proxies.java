@@ -77,7 +77,7 @@ public record Proxies(Mode mode, AddressList trusted) {
             int end = line.length();
             while (end >= 0) {
                 int comma = line.lastIndexOf(',', end - 1);
-                client = entry(line.substring(comma + 1, end).strip())
+                client = parseAddress(line.substring(comma + 1, end).strip())
                         .orElseThrow(
                                 () -> new IllegalArgumentException("invalid X-Forwarded-For: expected IP addresses"));
                 if (!isTrusted(client)) {
@@ -89,7 +89,8 @@ public record Proxies(Mode mode, AddressList trusted) {
         return client;
     }
 
-    private static Optional<InetSocketAddress> entry(String text) {
+    /** Parses an IP address with an optional port, which is 0 if there is none. Never looks up a name. */
+    public static Optional<InetSocketAddress> parseAddress(String text) {
         Matcher parts = WITH_PORT.matcher(text);
         if (!parts.matches()) {
             return AddressList.literal(text).map(address -> new InetSocketAddress(address, 0));

@@ -15,6 +15,9 @@ public interface RequestSession {
     /** See {@link io.meridian.router.common.Connection#actor}. */
     String actor();
 
+    /** See {@link io.meridian.router.common.ClientOrigin#auditText}. */
+    String auditAddress();
+
     /** Whether the caller is a {@link Caller.Guest}, and so has none of the rights of its access. */
     boolean isGuest();
 

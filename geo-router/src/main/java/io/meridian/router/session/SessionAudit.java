@@ -68,7 +68,7 @@ record SessionAudit(Audit log, ClientState clientState, String actor) {
 
     /** @param user empty unless such a user exists */
     void deniedLogin(String user, String command) {
-        log.record(AuditEvent.deniedLogin(user, clientState.caller().address(), command));
+        log.record(AuditEvent.deniedLogin(user, clientState.auditAddress(), command));
     }
 
     private AuditEvent startEvent(String what) {
@@ -77,7 +77,7 @@ record SessionAudit(Audit log, ClientState clientState, String actor) {
                 Kind.COMMAND,
                 actor.isEmpty() ? user : actor + " as " + user,
                 clientState.database().orElse(""),
-                clientState.caller().address(),
+                clientState.auditAddress(),
                 what,
                 Result.BEGUN,
                 "");

@@ -22,7 +22,6 @@ import io.meridian.router.common.ReplySink;
 import io.meridian.router.service.RequestSession;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,10 +93,7 @@ final class RestCall {
     }
 
     TopicAdmin admin() {
-        return new TopicAdmin(
-                session,
-                node.router().counters().audit(),
-                NetUtil.toSocketAddressString(request.peer().remote()));
+        return new TopicAdmin(session, node.router().counters().audit(), routerSession.auditAddress());
     }
 
     TopicLookup lookup() {

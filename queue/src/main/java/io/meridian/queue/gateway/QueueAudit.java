@@ -9,7 +9,6 @@ import io.meridian.router.common.Access;
 import io.meridian.router.service.RequestSession;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.util.NetUtil;
 
 /** Writes deletions, access to signing keys, and denials to the audit log. No query is logged, as it may hold URLs. */
 record QueueAudit(Audit log) {
@@ -49,7 +48,7 @@ record QueueAudit(Audit log) {
                 AuditEvent.Kind.COMMAND,
                 session.actor().isEmpty() ? access.user() : session.actor() + " as " + access.user(),
                 access.database(),
-                NetUtil.toSocketAddressString(request.peer().remote()),
+                session.auditAddress(),
                 request.method() + " " + path,
                 result,
                 reason));

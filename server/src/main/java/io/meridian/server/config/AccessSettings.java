@@ -20,8 +20,10 @@ import java.util.function.BiConsumer;
  *
  * @param resp the proxies in front of the RESP port; likewise {@code rest}, {@code kafka} and {@code console}
  * @param domain in lower case; a database's endpoint is {@code name.domain}
+ * @param edges the addresses that may use {@code MERIDIAN EDGE}; if empty, all may
  */
-public record AccessSettings(Proxies resp, Proxies rest, Proxies kafka, Proxies console, Optional<String> domain) {
+public record AccessSettings(
+        Proxies resp, Proxies rest, Proxies kafka, Proxies console, Optional<String> domain, AddressList edges) {
     /** A host name has at most 253 characters, of which a database's name and its dot may take 64. */
     private static final int DOMAIN_CHARS_MAX = 189;
 
@@ -74,9 +76,15 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies kafka, Proxies 
                     + "whose `Host` header or TLS server name is the endpoint of another database is refused. "
                     + "If unset, the token alone selects the database.");
 
+    static final Setting<AddressList> EDGES = Setting.optional(
+            "edges.allowed-ips",
+            ADDRESSES,
+            "The only addresses from which [edge nodes](edge.md) may use this node as their origin. An edge reaches "
+                    + "the REST API through `listen.resp`, wherever `listen.rest` listens. If unset, every address is allowed.");
+
     /** In documentation order. */
     static final List<Setting<?>> ALL =
-            List.of(ALLOWED_IPS, REQUIRES_SIGNATURE, TRUSTED, RESP, REST, KAFKA, CONSOLE, DOMAIN);
+            List.of(ALLOWED_IPS, REQUIRES_SIGNATURE, TRUSTED, RESP, REST, KAFKA, CONSOLE, DOMAIN, EDGES);
 
     static AccessSettings of(Values values) {
         AddressList trusted = values.find(TRUSTED).orElse(AddressList.EMPTY);
@@ -85,7 +93,8 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies kafka, Proxies 
                 new Proxies(values.get(REST), trusted),
                 new Proxies(values.get(KAFKA), trusted),
                 new Proxies(values.get(CONSOLE), trusted),
-                values.find(DOMAIN));
+                values.find(DOMAIN),
+                values.find(EDGES).orElse(AddressList.EMPTY));
     }
 
     static AccessPolicy policyOf(Values values, String database) {

@@ -209,6 +209,8 @@ public final class Serving implements AutoCloseable {
                     () -> own.reload(System.currentTimeMillis())));
             health.addReadinessCheck(NODE_CHECK, () -> Optional.of("is starting"));
             registerHealthChecks(health);
+            router.edges()
+                    .configure(config.access().edges(), () -> health.ready().isHealthy());
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
             this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
             this.rest = opened(listening(
@@ -216,6 +218,7 @@ public final class Serving implements AutoCloseable {
                     config.listen().rest(),
                     at -> frontends.restServer(
                             at, usage.restRoutes(), List.of(queue.restService(), kafka.restService()))));
+            resp.serveTunnels(rest::takeOverTunnel);
             if (config.kafka().listen().isPresent()) {
                 KafkaServer port =
                         listening("listen.kafka", config.kafka().listen().get(), at -> kafka.listen(frontends, at));

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.edge;
+
+import static io.meridian.edge.RawTunnel.COMMAND;
+import static io.meridian.edge.RawTunnel.clientHeader;
+import static io.meridian.edge.RawTunnel.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.RunningCluster;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code MERIDIAN EDGE HTTP} at an origin. */
+class TunnelIT {
+    private static final String NODE = "us-1";
+    private static final String TOKEN = LocalCluster.token("us");
+    private static final String CLIENT = clientHeader("192.0.2.7:4242");
+    private static final String ALLOW_LISTS = """
+              both: {id: 7, home: us, allowed-ips: '127.0.0.1, 192.0.2.7', users: {default: {token: both-token}}}
+              far: {id: 8, home: us, allowed-ips: 192.0.2.7, users: {default: {token: far-token}}}
+            proxies: {trusted: 127.0.0.1, rest: x-forwarded-for}
+            """;
+
+    @RegisterExtension
+    static final RunningCluster CLUSTER =
+            new RunningCluster(ClusterPlan.oneRegion(1).with(ALLOW_LISTS));
+
+    private final InetSocketAddress origin = CLUSTER.get().resp(NODE);
+
+    @Test
+    void requestsMayFollowTheCommandAtOnceAndEachOther() throws IOException {
+        try (RawTunnel tunnel = RawTunnel.connect(origin)) {
+            tunnel.send(COMMAND + request("/set/city/Lima", TOKEN, CLIENT) + request("/get/city", TOKEN, CLIENT));
+
+            assertThat(tunnel.line()).isEqualTo("+OK");
+            assertThat(tunnel.response().headers()).containsKey("upstash-sync-token");
+            assertThat(tunnel.response().body()).isEqualTo("{\"result\":\"Lima\"}");
+            assertThat(tunnel.get("/readyz", "", CLIENT).status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void theCommandMayArriveInPiecesAndInLowerCase() throws IOException {
+        try (RawTunnel tunnel = RawTunnel.connect(origin)) {
+            for (char next : "*3\r\n$8\r\nmeridian\r\n$4\r\nedge\r\n$4\r\nhttp\r\n".toCharArray()) {
+                tunnel.send(String.valueOf(next));
+            }
+
+            assertThat(tunnel.line()).isEqualTo("+OK");
+            assertThat(tunnel.get("/ping", TOKEN, CLIENT).body()).contains("PONG");
+        }
+    }
+
+    @Test
+    void aRequestMustNameExactlyOneClient() throws IOException {
+        assertThat(statusOf(TOKEN)).isEqualTo(400);
+        assertThat(statusOf(TOKEN, clientHeader("example.com"))).isEqualTo(400);
+        assertThat(statusOf(TOKEN, CLIENT, CLIENT)).isEqualTo(400);
+        assertThat(statusOf(TOKEN, clientHeader("[2001:db8::7]:4242"))).isEqualTo(200);
+    }
+
+    @Test
+    void anAllowListMustHaveBothTheEdgeAndItsClient() throws IOException {
+        assertThat(statusOf("both-token", CLIENT)).isEqualTo(200);
+        assertThat(statusOf("both-token", clientHeader("192.0.2.8"))).isEqualTo(401);
+        assertThat(statusOf("far-token", CLIENT)).isEqualTo(401);
+        assertThat(statusOf("far-token", CLIENT, "X-Forwarded-For: 192.0.2.7")).isEqualTo(401);
+    }
+
+    private int statusOf(String token, String... headers) throws IOException {
+        try (RawTunnel tunnel = RawTunnel.open(origin)) {
+            return tunnel.get("/ping", token, headers).status();
+        }
+    }
+
+    @Test
+    void aTunnelOutlivesTheUserOfItsLastRequest() throws IOException {
+        try (Client admin = CLUSTER.get().client(NODE);
+                RawTunnel tunnel = RawTunnel.open(origin)) {
+            assertThat(admin.run("ACL SETUSER guest on >a-password-of-the-guest ~* +@all"))
+                    .isEqualTo("OK");
+            String token = admin.run("ACL RESTTOKEN guest a-password-of-the-guest");
+            assertThat(tunnel.get("/ping", token, CLIENT).status()).isEqualTo(200);
+
+            Await.until(
+                    "the guest's session has ended",
+                    () -> !admin.run("CLIENT LIST").contains("user=guest"));
+            assertThat(admin.number("ACL DELUSER guest")).isOne();
+
+            assertThat(tunnel.get("/ping", TOKEN, clientHeader("192.0.2.9")).status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void eventsStreamUntilTheEdgeClosesTheTunnel() throws IOException {
+        try (Client publisher = CLUSTER.get().client(NODE)) {
+            try (RawTunnel tunnel = RawTunnel.open(origin)) {
+                assertThat(tunnel.get("/subscribe/news", TOKEN, CLIENT).status())
+                        .isEqualTo(200);
+                assertThat(tunnel.line()).isEqualTo("data: subscribe,news,1");
+                assertThat(tunnel.line()).isEmpty();
+                publisher.send("PUBLISH news hello");
+
+                assertThat(tunnel.line()).isEqualTo("data: message,news,hello");
+            }
+            Await.until(
+                    "the subscriber is gone",
+                    () -> !publisher.run("PUBSUB CHANNELS").contains("news"));
+        }
+    }
+}
