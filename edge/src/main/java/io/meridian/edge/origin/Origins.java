@@ -6,13 +6,13 @@ import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.common.EdgeGauge;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.common.OriginAddress;
+import io.meridian.router.edge.protocol.EdgeHello;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -84,10 +84,7 @@ public final class Origins implements AutoCloseable {
                 "invalidations", counters.total(EdgeEvent.INVALIDATION),
                 "cache-entries", counters.value(EdgeGauge.CACHE_ENTRIES),
                 "cache-bytes", counters.value(EdgeGauge.CACHE_BYTES));
-        List<String> words =
-                new ArrayList<>(List.of("MERIDIAN", "EDGE", "HELLO", "1", settings.name(), settings.version()));
-        totals.forEach((name, total) -> words.addAll(List.of(name, total.toString())));
-        return words;
+        return new EdgeHello(settings.name(), settings.version(), totals).words();
     }
 
     /**
