@@ -4,6 +4,7 @@ package io.meridian.server;
 import io.meridian.server.cli.DemoAccount;
 import io.meridian.server.demo.DemoCheck;
 import io.meridian.server.demo.DemoCluster;
+import io.meridian.server.demo.DemoEdge;
 import io.meridian.server.demo.DemoFolder;
 import io.meridian.server.demo.DemoInput;
 import io.meridian.server.demo.DemoPage;
@@ -105,6 +106,12 @@ final class DemoCommand implements Callable<Integer> {
     private WideArea wideArea = WideArea.REALISTIC;
 
     @Option(
+            names = "--edge",
+            description = "Also start an edge node, a round trip of 80 ms from the first region, on the ports of one "
+                    + "more region")
+    private boolean hasEdge;
+
+    @Option(
             names = "--check",
             description = "Run a self-check on free ports: write, read at each consistency level, kill a leader, "
                     + "verify, and exit with 0 or 1")
@@ -164,6 +171,9 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private DemoSettings settings() {
+        if (check && hasEdge) {
+            throw new ParameterException(spec.commandLine(), "--check does not cover an edge; leave out --edge");
+        }
         try {
             DemoSettings settings = new DemoSettings(
                     regions,
@@ -213,9 +223,21 @@ final class DemoCommand implements Callable<Integer> {
             if (check) {
                 return new DemoCheck(cluster, out, stopping).run();
             }
+            serve(cluster, stopping);
+            return true;
+        }
+    }
+
+    private void serve(DemoCluster cluster, CountDownLatch stopping)
+            throws StartException, IOException, InterruptedException {
+        PrintWriter out = out();
+        try (DemoEdge edge = hasEdge ? DemoEdge.start(cluster) : null) {
             DemoPage page = new DemoPage(cluster, out);
             page.table();
             page.tour();
+            if (edge != null) {
+                edge.describe(out);
+            }
             page.linesToPaste();
             page.console();
             out.flush();
@@ -223,7 +245,6 @@ final class DemoCommand implements Callable<Integer> {
             stopping.await();
             out.println("stopping");
             out.flush();
-            return true;
         }
     }
 

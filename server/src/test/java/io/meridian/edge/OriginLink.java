@@ -6,6 +6,7 @@ import io.meridian.server.demo.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ public final class OriginLink implements AutoCloseable {
         isCut = false;
         try {
             if (proxy == null) {
-                proxy = new DelayingProxy(port, origin, () -> isCut ? Long.MAX_VALUE : oneWayNanos);
+                proxy = new DelayingProxy(port, () -> Optional.of(origin), () -> isCut ? Long.MAX_VALUE : oneWayNanos);
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

@@ -2,12 +2,14 @@
 package io.meridian.server.demo;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +35,7 @@ public final class DelayingProxy implements AutoCloseable {
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ServerSocket listener;
-    private final InetSocketAddress target;
+    private final Supplier<Optional<InetSocketAddress>> target;
     private final LongSupplier oneWayNanos;
     // Virtual threads, so that an interrupt closes the socket that a thread is blocked on.
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -40,8 +43,14 @@ public final class DelayingProxy implements AutoCloseable {
     /** The bytes of one read; none mark the end of the stream. */
     private record Chunk(long sentNanos, ByteBuffer bytes) {}
 
-    /** Starts to listen; port 0 selects a free port. */
-    public DelayingProxy(int port, InetSocketAddress target, LongSupplier oneWayNanos) throws IOException {
+    /**
+     * Starts to listen.
+     *
+     * @param port 0 selects a free port
+     * @param target where a new connection leads; if empty, the connection is closed
+     */
+    public DelayingProxy(int port, Supplier<Optional<InetSocketAddress>> target, LongSupplier oneWayNanos)
+            throws IOException {
         this.listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
         this.target = target;
         this.oneWayNanos = oneWayNanos;
@@ -64,20 +73,21 @@ public final class DelayingProxy implements AutoCloseable {
                 }
             }
         } catch (IOException ended) {
-            LOG.debug("the proxy for {} accepts no more connections", target, ended);
+            LOG.debug("the proxy on port {} accepts no more connections", port(), ended);
         }
     }
 
     private void connect(Socket caller) {
         try (caller;
-                Socket callee = new Socket(target.getAddress(), target.getPort())) {
+                Socket callee = new Socket()) {
+            callee.connect(target.get().orElseThrow(() -> new ConnectException("there is no target")));
             caller.setTcpNoDelay(true);
             callee.setTcpNoDelay(true);
             Future<?> replies = threads.submit(() -> forward(callee, caller));
             forward(caller, callee);
             replies.get();
         } catch (IOException | InterruptedException | ExecutionException | RejectedExecutionException ended) {
-            LOG.debug("closing a connection to {}", target, ended);
+            LOG.debug("closing a connection to port {}", port(), ended);
         }
     }
 
@@ -91,7 +101,7 @@ public final class DelayingProxy implements AutoCloseable {
             }
             to.shutdownOutput();
         } catch (IOException ended) {
-            LOG.debug("a connection to {} broke", target, ended);
+            LOG.debug("a connection to port {} broke", port(), ended);
             reader.interrupt();
         } catch (InterruptedException _) {
             reader.interrupt();
@@ -139,7 +149,7 @@ public final class DelayingProxy implements AutoCloseable {
         try {
             listener.close();
         } catch (IOException failed) {
-            LOG.debug("cannot close the proxy for {}", target, failed);
+            LOG.debug("cannot close port {}", port(), failed);
         }
     }
 }

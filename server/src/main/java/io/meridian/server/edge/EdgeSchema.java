@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The table of an edge's settings; a test keeps the one in docs/edge.md equal to it. */
+/** The table of an edge's settings. A test checks their names and defaults in docs/edge.md. */
 public final class EdgeSchema {
     private static final int ORIGINS_MAX = 16;
 
