@@ -22,7 +22,7 @@ final class DocCommandsTest {
     private static final Path ROOT = Path.of("..");
     /** Matches the optional node name and the arguments of a command, up to a comment, redirection or next command. */
     private static final Pattern LINE = Pattern.compile("(?:MERIDIAN_NODE=(\\S+) )?"
-            + "(?:\\bbin/|-- )meridian ((?:server|demo|database|config|admin|certs|version)\\b[^`'\\n#|&;>]*?)"
+            + "(?:\\bbin/|-- )meridian ((?:server|edge|demo|database|config|admin|certs|version)\\b[^`'\\n#|&;>]*?)"
             + "(?=\\s*(?:[`'\\n#|&;>]|\\d>))");
 
     private static final Pattern CLUSTER =
