@@ -4,7 +4,7 @@ package io.meridian.router;
 import io.meridian.router.acl.AclLog;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.common.NodeContext;
-import io.meridian.router.edge.registry.Edges;
+import io.meridian.router.edge.EdgeContext;
 import io.meridian.router.feed.RemoteReplicas;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.BlockingBudget;
@@ -37,7 +37,7 @@ record NodeParts(
         NodeTraffic traffic,
         Counters counters,
         Monitors monitors,
-        Edges edges,
+        EdgeContext edge,
         TrackingContext tracking,
         PubSub pubSub,
         ScriptCache scriptCache,

@@ -20,6 +20,8 @@ import io.meridian.router.common.PartitionReader;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.router.diagnostics.DatabaseInspector;
 import io.meridian.router.diagnostics.NodeInspector;
+import io.meridian.router.edge.CacheLinks;
+import io.meridian.router.edge.EdgeContext;
 import io.meridian.router.edge.registry.Edges;
 import io.meridian.router.feed.FeedSender;
 import io.meridian.router.feed.RemoteReplicas;
@@ -194,7 +196,13 @@ public final class Router {
                 traffic,
                 counters,
                 monitors,
-                new Edges(environment::nanos, counters.audit()),
+                new EdgeContext(
+                        new Edges(environment::nanos, counters.audit()),
+                        new CacheLinks(),
+                        credentials,
+                        tokens,
+                        routeTable,
+                        remotes),
                 new TrackingContext(interests, remotes::covers, sessions::invalidate, remoteClients),
                 new PubSub(registry, reports, new SubscriberQuery(context, layouts, peers, longReads)),
                 new ScriptCache(context, peers),
@@ -298,7 +306,11 @@ public final class Router {
     }
 
     public Edges edges() {
-        return parts.edges();
+        return parts.edge().edges();
+    }
+
+    public CacheLinks cacheLinks() {
+        return parts.edge().links();
     }
 
     public Metering metering() {

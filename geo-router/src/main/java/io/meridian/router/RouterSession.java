@@ -25,6 +25,8 @@ import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.SessionWaits;
 import io.meridian.router.consistency.ReadConsistency;
+import io.meridian.router.edge.CacheLinks;
+import io.meridian.router.edge.EdgeCommands;
 import io.meridian.router.peer.RemoteClients;
 import io.meridian.router.pubsub.Subscriptions;
 import io.meridian.router.quota.ClientQuota;
@@ -78,6 +80,7 @@ public final class RouterSession implements Session {
     private final BlockingCommands blocked;
     private final Writes writes;
     private final Dispatcher dispatcher;
+    private final EdgeCommands edge;
     private final CommandRecorder recorder;
     private final ClientQuota quota;
     private final Backpressure backpressure;
@@ -126,7 +129,8 @@ public final class RouterSession implements Session {
         this.login = new Login(frontend, parts, credentials, node.aclLog(), this::ownTransactions, this::revoke);
         this.reads = new Reads(parts, login, groups, this::isWatching);
         this.order = new PipelineOrder(groups.proposalBuffers(), routing, consistency, reads);
-        this.writes = new Writes(parts, login, order, groups, node.pubSub());
+        CacheLinks links = node.edge().links();
+        this.writes = new Writes(parts, login, order, groups, node.pubSub(), (to, at) -> links.wrote(client, to, at));
         this.blocked =
                 new BlockingCommands(parts, login, order, reads, writes, groups, node.awaitedKeys(), () -> isKilled);
         this.transactions = new Transactions(this, parts, login, order, reads, writes);
@@ -140,6 +144,7 @@ public final class RouterSession implements Session {
                         sessions.rules().pauses(),
                         new WakeWait(parts, transactions, groups.peers()::call)),
                 new Dispatcher.Runners(reads, writes, blocked, localCommands, transactions));
+        this.edge = new EdgeCommands(node.edge(), this, parts, login, order, dispatcher::offer);
 
         admit(frontend.allowsAnonymous() ? credentials.anonymous() : Optional.empty());
         sessions.opened(this);
@@ -152,6 +157,7 @@ public final class RouterSession implements Session {
     public void close() {
         order.close();
         dispatcher.close();
+        edge.close();
         sessions.closed(this);
         enter(ClientState.NO_DATABASE);
         isClosed = true;
@@ -175,7 +181,7 @@ public final class RouterSession implements Session {
         if (isKilled) {
             return backpressure.apply();
         }
-        boolean isAccepted = dispatcher.offer(line, sink);
+        boolean isAccepted = edge.handles(line) ? edge.offer(line, sink) : dispatcher.offer(line, sink);
         recorder.offerEnded();
         if (isAccepted) {
             quota.commandHandled();
@@ -232,7 +238,7 @@ public final class RouterSession implements Session {
 
     /** The counters for the bytes that the frontend reads and writes. */
     public Traffic traffic() {
-        return quota.traffic();
+        return quota.socketTraffic();
     }
 
     /** The reply size limit of the database's quota. The node's own limit also applies. */
@@ -442,6 +448,7 @@ public final class RouterSession implements Session {
     void usersChanged() {
         boolean wasWaiting = login.isProvisional();
         login.renew();
+        var _ = edge.checkLink();
         if (wasWaiting) {
             backpressure.releaseIfAllAnswered();
         }
@@ -541,6 +548,9 @@ public final class RouterSession implements Session {
      * first, as in Redis (acl.c, ACLFreeUserAndKillClients), and the client receives nothing else meanwhile.
      */
     private void revoke() {
+        if (edge.checkLink()) {
+            return;
+        }
         if (order.isSuspended()) {
             subscriptions.removeAll();
             tracking.stop();

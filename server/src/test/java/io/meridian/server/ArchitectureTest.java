@@ -66,7 +66,6 @@ final class ArchitectureTest {
             store.membership store.leader store.legacy store
 
             router.audit router.trace router.token router.budget router.common router.stats router.listener
-            router.edge.protocol router.edge.registry
             router.local router.peer router.route router.acl router.quota router.consistency router.propose
             router.tracking router.pubsub router.script router.feed router.forward router.session router.blocking
             router.edge.protocol router.edge.registry router.edge

@@ -133,6 +133,12 @@ public interface KeyspaceView {
     java.util.OptionalLong expiryOf(Bytes key);
 
     /**
+     * When a key or the first of its hash fields expires, in group time; {@link #NEVER} if neither does, or the key is
+     * missing. This counts neither as an access nor as a hit or a miss.
+     */
+    long nextExpiryOf(Bytes key);
+
+    /**
      * A key's version for WATCH: positive and increased by every change. For a missing key it is the negated group
      * version.
      */

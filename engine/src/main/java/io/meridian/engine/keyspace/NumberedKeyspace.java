@@ -70,7 +70,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
         if (slot == null) {
             return Optional.empty();
         }
-        V value = typed(slot, type);
+        V value = Slot.typed(slot, type);
         // Only entries are changed in place; a packed string is replaced.
         if (slot instanceof KeyEntry entry) {
             held().beforeChange(key, entry);
@@ -107,21 +107,22 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
             put(key, new StringValue(more), NEVER);
             return more.length();
         }
-        return overwrite(key, typed(slot, StringValue.class).peek().length(), more);
+        return overwrite(key, Slot.typed(slot, StringValue.class).peek().length(), more);
     }
 
     @Override
     public long overwrite(Bytes key, int offset, Bytes patch) {
         Object slot = touchedSlotOf(key);
         if (slot instanceof KeyEntry entry) {
-            StringValue old = typed(slot, StringValue.class);
+            StringValue old = Slot.typed(slot, StringValue.class);
             held().beforeChange(key, entry);
             StringValue changed = old.written(offset, patch);
             entry.value = changed;
             changed(key, entry);
             return changed.peek().length();
         }
-        Bytes old = slot == null ? Bytes.EMPTY : typed(slot, StringValue.class).peek();
+        Bytes old =
+                slot == null ? Bytes.EMPTY : Slot.typed(slot, StringValue.class).peek();
         byte[] changed = new byte[Math.max(old.length(), Math.addExact(offset, patch.length()))];
         old.copyTo(changed, 0);
         patch.copyTo(changed, offset);

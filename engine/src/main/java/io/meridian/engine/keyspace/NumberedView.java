@@ -385,7 +385,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     @Override
     public <V extends Value> Optional<V> find(Bytes key, Class<V> type) {
         Object slot = counted(key, touchedSlotOf(key));
-        return slot == null ? Optional.empty() : Optional.of(typed(slot, type));
+        return slot == null ? Optional.empty() : Optional.of(Slot.typed(slot, type));
     }
 
     @Override
@@ -410,6 +410,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public OptionalLong expiryOf(Bytes key) {
         Object slot = counted(key, slotOf(key));
         return slot == null ? OptionalLong.empty() : OptionalLong.of(Slot.expiry(slot));
+    }
+
+    @Override
+    public long nextExpiryOf(Bytes key) {
+        return Slot.nextExpiry(slotOf(key));
     }
 
     @Override
@@ -578,14 +583,6 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         Object slot = held.findAndTouch(
                 key, held.isLfu() ? seed() : 0, root.exposesAccessStats ? number : AccessStamps.IN_ENTRY);
         return slot == null || isSlotExpired(slot) ? null : slot;
-    }
-
-    static <V extends Value> V typed(Object slot, Class<V> type) {
-        Value value = Slot.value(slot);
-        if (!type.isInstance(value)) {
-            throw Errors.wrongType();
-        }
-        return type.cast(value);
     }
 
     /** Whether iteration returns a slot; the group may hold keys that are moving in or out. */

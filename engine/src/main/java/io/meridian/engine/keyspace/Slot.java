@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.StringValue;
@@ -42,6 +43,15 @@ final class Slot {
         return slot instanceof byte[] packed ? new StringValue(PackedString.value(packed)) : ((KeyEntry) slot).value;
     }
 
+    /** The slot's value; throws WRONGTYPE if it has another type. */
+    static <V extends Value> V typed(Object slot, Class<V> type) {
+        Value value = value(slot);
+        if (!type.isInstance(value)) {
+            throw Errors.wrongType();
+        }
+        return type.cast(value);
+    }
+
     static long expiry(Object slot) {
         return slot instanceof byte[] packed ? PackedString.expiry(packed) : ((KeyEntry) slot).expiry;
     }
@@ -54,6 +64,11 @@ final class Slot {
     /** When the slot's next hash field expires; {@link KeyspaceView#NEVER} if none does. */
     static long nextFieldExpiry(Object slot) {
         return slot instanceof FieldExpiryEntry entry ? entry.nextFieldExpiry : KeyspaceView.NEVER;
+    }
+
+    /** When the key or its next hash field expires; {@link KeyspaceView#NEVER} for no slot. */
+    static long nextExpiry(@Nullable Object slot) {
+        return slot == null ? KeyspaceView.NEVER : Math.min(expiry(slot), nextFieldExpiry(slot));
     }
 
     static long version(Object slot) {

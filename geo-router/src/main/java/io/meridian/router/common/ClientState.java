@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** A client's state as other connections see it (CLIENT LIST). Written on its event loop, read by any thread. */
 public final class ClientState implements Session.Client {
@@ -29,6 +30,8 @@ public final class ClientState implements Session.Client {
     private volatile long queuedBytes;
     private volatile boolean isBlocked;
     private volatile boolean isMonitor;
+    // Null unless an edge has named the client of this connection.
+    private volatile @Nullable ClientOrigin reportedOrigin;
     private volatile Subscribed subscribed = new Subscribed(0, 0, 0);
     private volatile Tracked tracked = new Tracked("", -1);
 
@@ -230,9 +233,19 @@ public final class ClientState implements Session.Client {
         return own != NO_DATABASE && own == other.databaseId;
     }
 
+    /** The connection's origin, with what an edge has reported of its client. */
+    public ClientOrigin origin() {
+        ClientOrigin reported = reportedOrigin;
+        return reported == null ? connection.origin() : reported;
+    }
+
+    public void origin(ClientOrigin reported) {
+        reportedOrigin = reported;
+    }
+
     /** The client's address for the audit log; see {@link ClientOrigin#auditText}. */
     public String auditAddress() {
-        ClientOrigin origin = connection.origin();
+        ClientOrigin origin = origin();
         return origin.edgeClient() == null ? connection.remoteAddress() : origin.auditText();
     }
 

@@ -67,6 +67,10 @@ public final class LastRead {
         return level == null ? "" : level.text();
     }
 
+    public String group() {
+        return group;
+    }
+
     public long index() {
         return index;
     }

@@ -17,6 +17,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.entry.Attempts;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
+import io.meridian.engine.entry.ExpiryQuery;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.engine.entry.TimeAccounts;
@@ -252,7 +253,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
         private Command.Query query(Args args) {
             Command command = commands.require(args);
             if (command instanceof Command.Read read) {
-                return read.parser().parse(args);
+                return ExpiryQuery.around(read.parser().parse(args), read.spec(), args);
             }
             if (command.spec().has(Flag.WATCHES)) {
                 return WatchVersions.of(args);

@@ -37,6 +37,7 @@ public final class ClientQuota {
     private final Backpressure backpressure;
     private int database = Traffic.UNAUTHENTICATED;
     private Traffic traffic;
+    private Traffic socketTraffic;
     // Null for an unauthenticated client.
     private @Nullable DatabaseQuota quota;
     // Whether the client is included in the database's connection count.
@@ -63,6 +64,7 @@ public final class ClientQuota {
         this.quotas = quotas;
         this.loopTraffic = loopTraffic;
         this.traffic = loopTraffic.of(database);
+        this.socketTraffic = traffic;
     }
 
     /** Assigns the client to another database, or to none. */
@@ -71,6 +73,7 @@ public final class ClientQuota {
             release();
             database = entered;
             traffic = loopTraffic.of(entered);
+            socketTraffic = traffic;
             if (entered != Traffic.UNAUTHENTICATED) {
                 quota = quotas.of(entered);
                 isCounted = quota.connect();
@@ -94,6 +97,26 @@ public final class ClientQuota {
 
     public Traffic traffic() {
         return traffic;
+    }
+
+    /** Where the frontend counts the connection's bytes. */
+    public Traffic socketTraffic() {
+        return socketTraffic;
+    }
+
+    /** Leaves the connection's bytes out of the usage, because the caller counts those that an edge's clients see. */
+    public void stopMeteringSocket() {
+        socketTraffic = new Traffic();
+    }
+
+    /** See {@link DatabaseQuota#commandsAllowed}. */
+    public long commandsAllowed() {
+        return quota == null ? 0 : quota.commandsAllowed(context.nanos());
+    }
+
+    /** See {@link DatabaseQuota#chargeServed}. */
+    public long chargeServed(long commands) {
+        return quota == null ? 0 : quota.chargeServed(commands, context.nanos());
     }
 
     public boolean servesQueue() {

@@ -143,6 +143,35 @@ public final class DatabaseQuota {
         }
     }
 
+    /** How many commands could run now without a delay or a rejection; {@link Long#MAX_VALUE} if there is no limit. */
+    long commandsAllowed(long nowNanos) {
+        return throttledRate > 0 ? 0 : commandsWithin(LIMITER.burstNanos(), nowNanos);
+    }
+
+    /**
+     * Counts commands that an edge node has already served towards the limits, and returns how many of them this node
+     * would have accepted itself. Only those are counted.
+     */
+    long chargeServed(long commands, long nowNanos) {
+        Limits now = limits;
+        long accepted = Math.min(commands, commandsWithin(LIMITER.debtNanosMax(), nowNanos));
+        if (now.dailyMax < Long.MAX_VALUE) {
+            usedToday.addAndGet(accepted);
+        }
+        var _ = theoreticalArrivalNanos.updateAndGet(
+                arrival -> LIMITER.capped(LIMITER.charge(arrival, nowNanos, accepted * now.nanosPerCommand), nowNanos));
+        return accepted;
+    }
+
+    /** How many more commands fit the daily limit, and keep the debt of the rate limit below the given time. */
+    private long commandsWithin(long debtNanosMax, long nowNanos) {
+        Limits now = limits;
+        long today = now.dailyMax == Long.MAX_VALUE ? Long.MAX_VALUE : now.dailyMax - usedToday.get();
+        long debtNanos = Math.max(0, theoreticalArrivalNanos.get() - nowNanos);
+        long byRate = now.nanosPerCommand == 0 ? Long.MAX_VALUE : (debtNanosMax - debtNanos) / now.nanosPerCommand;
+        return Math.max(0, Math.min(today, byRate));
+    }
+
     /** Rejects a command that exceeds the database's request size limit. */
     void checkSize(Args line) {
         long requestBytesMax = limits.requestBytesMax;

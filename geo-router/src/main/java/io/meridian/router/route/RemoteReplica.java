@@ -74,6 +74,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
     // The filter version and the awaited index in the last request to the upstream.
     private volatile long sentFilterVersion;
     private volatile long requestedIndex;
+    private volatile long lastRequestNanos;
 
     private volatile Consumer<List<Effect>> effects = _ -> {};
     private volatile Runnable missed = () -> {};
@@ -150,6 +151,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
                 .build();
         sentFilterVersion = request.getFilterVersion();
         requestedIndex = request.getAwaitedIndex();
+        lastRequestNanos = request.getAskedNanos();
         return request;
     }
 
@@ -157,6 +159,13 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
     public void tick() {
         link.tick();
         waiters.failOverdue(nanoClock.getAsLong());
+    }
+
+    /** Asks the upstream for a new view, unless one was requested within the given time. */
+    public void refresh(long millis) {
+        if (nanoClock.getAsLong() - lastRequestNanos >= TimeUnit.MILLISECONDS.toNanos(millis)) {
+            link.sendRequest();
+        }
     }
 
     /** Discards the known indexes after a failover, which reuses them for other entries. */

@@ -21,7 +21,6 @@ import io.meridian.router.acl.SigningKey;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.ClientState;
-import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.RouterErrors;
@@ -62,7 +61,6 @@ public final class Login implements Session.Authentication, Multi.Guard {
     private final Supplier<Transactions> transactions;
     private final Runnable disconnect;
     private final Frontend frontend;
-    private final Connection connection;
     private final ClientState clientState;
     private final ReadConsistency consistency;
     private final Subscriptions subscriptions;
@@ -98,7 +96,6 @@ public final class Login implements Session.Authentication, Multi.Guard {
             Runnable disconnect) {
         this.context = parts.client().node();
         this.frontend = frontend;
-        this.connection = parts.client().connection();
         this.clientState = parts.client().clientState();
         this.routing = parts.routing();
         this.consistency = parts.consistency();
@@ -149,14 +146,14 @@ public final class Login implements Session.Authentication, Multi.Guard {
     }
 
     private Optional<ClientOrigin.Refusal> originRefusal(Access to) {
-        return connection.origin().refusal(to.database(), to.definition().access());
+        return clientState.origin().refusal(to.database(), to.definition().access());
     }
 
     /** Whether the database accepts the client's origin. A refusal is audited. */
     private boolean acceptsOrigin(Access to, String what) {
         Optional<ClientOrigin.Refusal> refusal = originRefusal(to);
         refusal.ifPresent(
-                why -> recorder.counters().audit().record(connection.origin().denied(to, what, why)));
+                why -> recorder.counters().audit().record(clientState.origin().denied(to, what, why)));
         return refusal.isEmpty();
     }
 
@@ -449,6 +446,19 @@ public final class Login implements Session.Authentication, Multi.Guard {
             access().ifPresent(now ->
                     recordDenial(new Denied(now.databaseId(), "auth", TOP_LEVEL, Bytes.of("AUTH"), user.toString())));
             recorder.counters().count(Incident.DENIED_AUTH);
+            return RouterErrors.WRONG_PASS;
+        }
+        admit(opened);
+        return Reply.OK;
+    }
+
+    /** Like {@link #authenticate}, with a REST token. */
+    public Reply authenticateWithToken(Bytes token) {
+        Optional<Access> opened = credentials.open(token);
+        if (opened.isEmpty()) {
+            recorder.audit().deniedLogin("", "AUTH");
+        }
+        if (opened.isEmpty() || !acceptsOrigin(opened.get(), "AUTH")) {
             return RouterErrors.WRONG_PASS;
         }
         admit(opened);

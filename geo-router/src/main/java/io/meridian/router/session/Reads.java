@@ -9,6 +9,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.ExpiryQuery;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -124,7 +125,7 @@ public final class Reads {
             Args line = unanswered.getAsInt() == 0 ? args : args.retained();
             boolean isTimed = recorder.isDue(read.spec());
             checkedQuery.timed(isTimed);
-            Reply reply = readLocally(route, route.parse(read.parser(), line), level);
+            Reply reply = readLocally(route, parse(read, line, route), level);
             if (reply != null) {
                 if (isTimed && sink.isAnswer(reply)) {
                     recorder.recordTime(read.spec(), checkedQuery.nanos(), true, () -> args);
@@ -138,7 +139,7 @@ public final class Reads {
             return false;
         }
         Args kept = args.retained();
-        Query query = route.parse(read.parser(), kept);
+        Query query = parse(read, kept, route);
         start(new PendingRead.Request(
                 route,
                 level,
@@ -151,6 +152,10 @@ public final class Reads {
                 sink,
                 () -> kept));
         return true;
+    }
+
+    private static Query parse(Command.Read read, Args line, GroupRoute route) {
+        return ExpiryQuery.around(route.parse(read.parser(), line), read.spec(), line);
     }
 
     /**

@@ -31,6 +31,7 @@ import io.meridian.router.route.Routing;
 import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,8 +56,17 @@ public final class Writes implements BatchClient {
     private final PipelineOrder order;
     private final TrackedKeys tracking;
     private final SessionWaits waits;
+    private final ObjLongConsumer<GroupRoute> onAcknowledged;
 
-    public Writes(SessionParts parts, Login login, PipelineOrder order, GroupAccess groups, PubSub pubSub) {
+    /** The last argument receives the group and the index of each acknowledged write. */
+    public Writes(
+            SessionParts parts,
+            Login login,
+            PipelineOrder order,
+            GroupAccess groups,
+            PubSub pubSub,
+            ObjLongConsumer<GroupRoute> onAcknowledged) {
+        this.onAcknowledged = onAcknowledged;
         this.context = parts.client().node();
         this.loop = parts.client().loop();
         this.connection = parts.client().connection();
@@ -234,6 +244,7 @@ public final class Writes implements BatchClient {
     public void acknowledged(GroupRoute from, String node, long incarnation, long index, boolean isRead) {
         if (!isRead) {
             consistency.wrote(from, node);
+            onAcknowledged.accept(from, index);
         }
         order.acknowledged(isRead);
         consistency.minIndexes().raise(from, incarnation, index);

@@ -59,6 +59,13 @@ public final class Traffic {
         activity.count(ActivityCounts.COMMANDS + spec.id(), 1);
     }
 
+    /** Counts reads and bytes that an edge node has exchanged with its clients. */
+    public void servedByEdge(long commands, long receivedBytes, long sentBytes) {
+        add(readCommands, commands);
+        add(readBytes, receivedBytes);
+        add(writtenBytes, sentBytes);
+    }
+
     void consumed(long records, long bytes) {
         consumedRecords.addAndGet(records);
         consumedBytes.addAndGet(bytes);

@@ -43,6 +43,7 @@ record Frontends(
     private static final long WAITING_INPUT_SHARE = 4;
 
     RespServer respServer(InetSocketAddress address) throws IOException {
+        router.cacheLinks().domain(config.access().domain());
         return new RespServer(
                 router,
                 new RespLimits(
