@@ -12,6 +12,7 @@ import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that sends {@code MERIDIAN EDGE HELLO}, one at a time. Confined to its event loop. */
@@ -48,8 +49,8 @@ final class HelloConnection extends SimpleChannelInboundHandler<ByteBuf> {
         pending = response;
         missingElements = 1;
         isReady = false;
-        StringBuilder command = new StringBuilder("*" + words.size() + "\r\n");
-        words.forEach(word -> command.append("$" + word.length() + "\r\n" + word + "\r\n"));
+        // An inline command, because before a login a node accepts no array of more than ten arguments.
+        String command = words.stream().map(HelloConnection::quoted).collect(Collectors.joining(" ", "", "\r\n"));
         var _ = channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), command))
                 .addListener(written -> {
                     if (!written.isSuccess()) {
@@ -57,6 +58,10 @@ final class HelloConnection extends SimpleChannelInboundHandler<ByteBuf> {
                     }
                 });
         return response;
+    }
+
+    private static String quoted(String word) {
+        return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     @Override
