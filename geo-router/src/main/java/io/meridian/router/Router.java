@@ -336,6 +336,10 @@ public final class Router {
         return loopContexts.computeIfAbsent(loop, known -> new LoopContext(parts, known));
     }
 
+    public LongReads longReads() {
+        return parts.longReads();
+    }
+
     public CommandTable commands() {
         return context.commands();
     }

@@ -6,6 +6,10 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.rest.ParsedCommands.Form;
+import io.meridian.rest.dialect.Dialect;
+import io.meridian.rest.dialect.ReplyEncoder;
+import io.meridian.rest.dialect.Translation;
+import io.meridian.rest.events.EventFeed;
 import io.meridian.rest.events.EventStream;
 import io.meridian.rest.message.IdempotencyKey;
 import io.meridian.rest.message.ResponseEncoder;
@@ -24,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +38,8 @@ import org.slf4j.LoggerFactory;
 final class CommandExchange implements Exchange {
     /** The state of an exchange. */
     private enum State {
+        /** Waiting for a dialect to translate the request. */
+        TRANSLATING,
         /** Waiting for the session to accept the claim of the request's signature or nonce. */
         UNCLAIMED,
         /** Waiting for the database's group to confirm that it has not been used before. */
@@ -51,6 +58,10 @@ final class CommandExchange implements Exchange {
     private RestRequest request;
     private final RouterSession session;
     private final RestReplyBudget budget;
+    // Null for the REST API's own syntax.
+    private final @Nullable Dialect dialect;
+    private @Nullable CompletableFuture<Translation> translating;
+    private @Nullable ReplyEncoder encoder;
     private ParsedCommands parsed = ParsedCommands.none(RestFormat.JSON);
     // The commands to submit: first the request's own, and then, for a transaction, only EXEC.
     private List<Args> commands = List.of();
@@ -70,12 +81,45 @@ final class CommandExchange implements Exchange {
         this.request = request;
         this.session = session;
         this.budget = new RestReplyBudget(connection.server(), connection.wire(), session);
+        this.dialect = connection.server().dialectAt(request.path());
     }
 
     @Override
     public void start() {
+        if (dialect == null) {
+            start(null);
+            return;
+        }
+        // The request starts only after its translation, so that its token is checked when its commands run.
+        state = State.TRANSLATING;
+        CompletableFuture<Translation> translation = dialect.translate(request);
+        if (translation.isDone()) {
+            onTranslated(translation);
+        } else {
+            translating = translation;
+            var _ = translation.whenComplete((_, _) -> connection.run(() -> onTranslated(translation)));
+        }
+    }
+
+    private void onTranslated(CompletableFuture<Translation> translation) {
+        translating = null;
+        if (!connection.isClosed() && !connection.server().isOutputShutDown()) {
+            start(translation.join());
+        }
+    }
+
+    @Override
+    public void onClosed() {
+        if (translating != null) {
+            translating.cancel(false);
+        }
+    }
+
+    private void start(@Nullable Translation translation) {
         try {
-            parsed = ParsedCommands.none(RestFormat.of(request.path(), request.headers()));
+            if (translation == null) {
+                parsed = ParsedCommands.none(RestFormat.of(request.path(), request.headers()));
+            }
             Access opened = RequestSettings.access(request, connection);
             access = opened;
             connection.admit(request, opened);
@@ -84,7 +128,22 @@ final class CommandExchange implements Exchange {
             RequestSettings.applyTrace(request, session);
             connection.beforeCommands(request);
             session.client().select(0);
-            parsed = ParsedCommands.of(request, parsed.format(), connection, session);
+            switch (translation) {
+                case null -> parsed = ParsedCommands.of(request, parsed.format(), connection, session);
+                case Translation.Commands translated -> {
+                    parsed = ParsedCommands.of(translated, connection.limits());
+                    encoder = translated.encoder();
+                    budget.include(encoder);
+                }
+                case Translation.Events(EventFeed feed) -> {
+                    var _ = connection.server().parser().checked(feed.command());
+                    parsed = ParsedCommands.of(feed, parsed.format());
+                }
+                case Translation.Refused(RestResponse response) -> {
+                    finish(response);
+                    return;
+                }
+            }
             parsed = parsed.withIdempotencyKey(request.headers(), connection.server());
             commands = parsed.commands();
             replies = new @Nullable Reply[commands.size()];
@@ -116,13 +175,19 @@ final class CommandExchange implements Exchange {
     }
 
     private void refuse(RestException refused) {
-        RestResponse response = connection.server().refusal(parsed.format(), refused.status(), refused.line());
+        RestResponse response = refusal(refused.status(), refused.line());
         finish(
                 offersNonce(refused)
                         ? response.withHeaders(Map.of(
                                 RequestNonce.HEADER,
                                 RequestNonce.issue(connection.server().router()).text()))
                         : response);
+    }
+
+    private RestResponse refusal(HttpResponseStatus status, String line) {
+        return dialect == null
+                ? connection.server().refusal(parsed.format(), status, line)
+                : dialect.refusal(request, status, line);
     }
 
     /** Whether the request was refused as a whole, perhaps for its idempotency key, and can be sent without it. */
@@ -281,7 +346,7 @@ final class CommandExchange implements Exchange {
         replies[index] = RestErrors.toUpstash(
                 switch (parsed.form()) {
                     case SINGLE, PIPELINE ->
-                        budget.bounded(reply, () -> connection.server().isWrite(command));
+                        budget.bounded(index, reply, () -> connection.server().isWrite(command));
                     // A transaction's replies are just QUEUED. The elements of EXEC's reply are bounded later.
                     case TRANSACTION, EVENTS -> reply;
                 });
@@ -301,6 +366,10 @@ final class CommandExchange implements Exchange {
     }
 
     private void startEventStream(Reply reply) {
+        if (dialect != null && reply instanceof Reply.Failure failure) {
+            fail(failure);
+            return;
+        }
         if (!EventStream.shouldStart(reply, request)) {
             respondWith(reply);
             return;
@@ -315,11 +384,23 @@ final class CommandExchange implements Exchange {
     }
 
     private void respondWithAll(List<Reply> entries) {
-        finish(() -> buildResponse(
-                HttpResponseStatus.OK,
-                () -> parsed.format().resp2()
-                        ? connection.server().resp().write(entries)
-                        : connection.json().many(entries, parsed.format().base64())));
+        finish(() -> buildResponse(HttpResponseStatus.OK, () -> encodeAll(entries)));
+    }
+
+    private byte[] encodeAll(List<Reply> entries) {
+        if (encoder != null) {
+            return encoder.encode(entries);
+        }
+        return parsed.format().resp2()
+                ? connection.server().resp().write(entries)
+                : connection.json().many(entries, parsed.format().base64());
+    }
+
+    private String contentType() {
+        if (encoder != null) {
+            return encoder.contentType();
+        }
+        return parsed.format().resp2() ? RestResponse.OCTETS : RestResponse.JSON;
     }
 
     private void respondWith(Reply reply) {
@@ -335,21 +416,18 @@ final class CommandExchange implements Exchange {
         rememberToken();
         if (!budget.canEncode()) {
             Reply.Failure failure = wrote ? RestErrors.responseDropped(parsed.isSingle()) : RestErrors.TOO_MUCH_UNSENT;
-            return connection.server().refusal(parsed.format(), RestErrors.statusOf(failure), failure.line());
+            return refusal(RestErrors.statusOf(failure), failure.line());
         }
         byte[] bytes;
         try {
             bytes = body.get();
         } catch (RuntimeException | OutOfMemoryError failed) {
             LOG.error("cannot encode a reply", failed);
-            return connection
-                    .server()
-                    .refusal(
-                            parsed.format(),
-                            HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                            wrote ? RestErrors.UNENCODABLE_APPLIED : RestErrors.UNENCODABLE);
+            return refusal(
+                    HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                    wrote ? RestErrors.UNENCODABLE_APPLIED : RestErrors.UNENCODABLE);
         }
-        String type = parsed.format().resp2() ? RestResponse.OCTETS : RestResponse.JSON;
+        String type = contentType();
         if (!status.equals(HttpResponseStatus.OK)) {
             return RestResponse.of(status, type, bytes);
         }

@@ -3,11 +3,13 @@ package io.meridian.rest;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.rest.dialect.Translation;
 import io.meridian.rest.events.EventFeed;
 import io.meridian.rest.message.IdempotencyKey;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestFormat;
+import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.parse.RequestParser;
@@ -78,8 +80,7 @@ record ParsedCommands(
         }
         Optional<EventFeed> feed = EventFeed.of(request, format.base64Request(), connection, session);
         if (feed.isPresent()) {
-            List<Args> first = List.of(feed.get().command());
-            return new ParsedCommands(Form.EVENTS, Form.EVENTS, format, first, Optional.empty(), feed);
+            return of(feed.get(), format);
         }
         if (path.equals("/") || path.isEmpty()) {
             List<Args> read = reader.commandOrText(body);
@@ -88,6 +89,20 @@ record ParsedCommands(
                     : new ParsedCommands(Form.SINGLE, format, List.of(reader.checked(read.getFirst())));
         }
         return new ParsedCommands(Form.SINGLE, format, List.of(reader.fromPath(path, request.query(), body)));
+    }
+
+    static ParsedCommands of(EventFeed feed, RestFormat format) {
+        List<Args> first = List.of(feed.command());
+        return new ParsedCommands(Form.EVENTS, Form.EVENTS, format, first, Optional.empty(), Optional.of(feed));
+    }
+
+    static ParsedCommands of(Translation.Commands translated, RestLimits limits) throws RestException {
+        List<Args> commands = translated.commands();
+        if (commands.size() > limits.commandsMax()) {
+            throw RestException.badRequest(RestErrors.tooManyCommands(limits.commandsMax()));
+        }
+        boolean isTransaction = translated.isTransaction() && !commands.isEmpty();
+        return new ParsedCommands(isTransaction ? Form.TRANSACTION : Form.PIPELINE, RestFormat.JSON, commands);
     }
 
     /**

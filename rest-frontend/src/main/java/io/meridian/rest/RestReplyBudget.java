@@ -4,12 +4,15 @@ package io.meridian.rest;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.engine.entry.RetainedReply;
+import io.meridian.rest.dialect.ReplyEncoder;
 import io.meridian.rest.message.RestErrors;
+import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.transport.ResponseWire;
 import io.meridian.rest.transport.UnsentResponseBudget;
 import io.meridian.router.RouterSession;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the size limits on one request's replies: per reply, per request, per connection and per node.
@@ -23,6 +26,7 @@ final class RestReplyBudget {
     private final UnsentResponseBudget unsent;
     private final ResponseWire wire;
     private final RouterSession session;
+    private @Nullable ReplyEncoder encoder;
     private long bytes;
     private boolean isExhausted;
 
@@ -33,6 +37,15 @@ final class RestReplyBudget {
         this.session = session;
     }
 
+    /** Counts what a dialect's encoder adds to the replies. Refuses the request if the node has no room for that. */
+    void include(ReplyEncoder dialectEncoder) throws RestException {
+        if (!unsent.hasCapacity(dialectEncoder.fixedBytes())) {
+            throw RestException.of(RestErrors.TOO_MUCH_UNSENT);
+        }
+        encoder = dialectEncoder;
+        bytes = dialectEncoder.fixedBytes();
+    }
+
     /** Whether the replies so far exceed the limit, so that no further command may run. */
     boolean isExhausted() {
         return isExhausted;
@@ -41,9 +54,10 @@ final class RestReplyBudget {
     /**
      * Returns the reply, or an error if it exceeds a limit.
      *
+     * @param index the command's position in the request
      * @param isWrite whether the command modifies data; evaluated only when needed
      */
-    Reply bounded(Reply reply, BooleanSupplier isWrite) {
+    Reply bounded(int index, Reply reply, BooleanSupplier isWrite) {
         if (reply instanceof Reply.Failure) {
             // An error already states what happened to its command.
             return reply;
@@ -52,6 +66,9 @@ final class RestReplyBudget {
         long sizeMax = Math.min(limits.replyBytesMax(), session.replyBytesMax());
         if (size > sizeMax) {
             return ReplySize.tooLarge(reply, sizeMax, isWrite.getAsBoolean());
+        }
+        if (encoder != null) {
+            size += encoder.addedBytes(index, reply);
         }
         if (bytes + size > limits.bodyBytesMax()) {
             isExhausted = true;

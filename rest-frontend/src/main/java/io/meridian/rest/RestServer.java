@@ -8,6 +8,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.http.Route;
 import io.meridian.http.Routes;
+import io.meridian.rest.dialect.Dialect;
 import io.meridian.rest.events.OpenEventStreams;
 import io.meridian.rest.message.JsonReplies;
 import io.meridian.rest.message.RestErrors;
@@ -71,6 +72,7 @@ public final class RestServer implements AutoCloseable {
     private final RequestParser parser;
     private final Routes routes;
     private final List<RestService> services;
+    private final List<Dialect> dialects;
     private final RespEncoder resp;
     private final IssuedTokens issuedTokens = new IssuedTokens();
     private final LongSupplier nanoTime;
@@ -111,6 +113,7 @@ public final class RestServer implements AutoCloseable {
      *     body, and only the headers that determine the response's encoding and CORS headers. A streamed response over
      *     HTTP/1.1 is delimited by closing the connection.
      * @param services take precedence over routes and commands, also on a {@link RestMount}
+     * @param dialects take precedence over the commands of their paths, also on a {@link RestMount}
      * @param loops serve the connections; the caller shuts them down
      * @param address port 0 picks a free port
      * @throws BindException if the port is in use
@@ -121,6 +124,7 @@ public final class RestServer implements AutoCloseable {
             Health health,
             Routes routes,
             List<RestService> services,
+            List<Dialect> dialects,
             RespEncoder resp,
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
@@ -135,6 +139,7 @@ public final class RestServer implements AutoCloseable {
                 health,
                 routes,
                 services,
+                dialects,
                 resp,
                 loops,
                 channelType,
@@ -155,6 +160,7 @@ public final class RestServer implements AutoCloseable {
             Health health,
             Routes routes,
             List<RestService> services,
+            List<Dialect> dialects,
             RespEncoder resp,
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
@@ -174,6 +180,7 @@ public final class RestServer implements AutoCloseable {
         }
         this.routes = BuiltInRoutes.of(health).and(routes);
         this.services = List.copyOf(services);
+        this.dialects = List.copyOf(dialects);
         this.resp = resp;
         this.origins = origins;
         this.signatures = new SignatureVerifier(router);
@@ -330,6 +337,17 @@ public final class RestServer implements AutoCloseable {
         for (RestService service : services) {
             if (service.selector().test(path, request)) {
                 return service;
+            }
+        }
+        return null;
+    }
+
+    /** The dialect at a path, or null. */
+    @Nullable
+    Dialect dialectAt(String path) {
+        for (Dialect dialect : dialects) {
+            if (dialect.path().equals(path)) {
+                return dialect;
             }
         }
         return null;

@@ -87,7 +87,7 @@ final class RestTransaction {
         List<Reply> entries = new ArrayList<>(items.size());
         for (int i = 0; i < items.size(); i++) {
             Args command = parsed.commands().get(i);
-            entries.add(RestErrors.toUpstash(budget.bounded(items.get(i), () -> server.isWrite(command))));
+            entries.add(RestErrors.toUpstash(budget.bounded(i, items.get(i), () -> server.isWrite(command))));
         }
         return entries;
     }

@@ -157,6 +157,7 @@ class OpenApiTest {
                         "/subscribe/{channel}",
                         "/stream/{key}",
                         "/monitor",
+                        "/graphql",
                         RestPaths.PIPELINE,
                         RestPaths.TRANSACTION,
                         RestPaths.LIVE,
@@ -202,6 +203,8 @@ class OpenApiTest {
         all.put("transaction 413", http -> http.post("/multi-exec", "[\"" + LARGE.repeat(10) + "\"]"));
         all.put("transaction 503", http -> withoutLeader(() -> http.post("/multi-exec", "[[\"SET\",\"k\",\"v\"]]")));
         all.put("transaction default", http -> http.post("/multi-exec", READ, LARGE_HEADER));
+        all.put("graphql 401", http -> http.askWithoutToken("POST", "/graphql", "{}"));
+        all.put("graphql default", http -> http.post("/graphql", "{}", LARGE_HEADER));
         all.put("livez 200", http -> http.askWithoutToken("GET", "/livez", ""));
         all.put("livez 503", http -> http.askWithoutToken("GET", "/livez?sync", ""));
         all.put("readyz 200", http -> http.askWithoutToken("GET", "/readyz", ""));
@@ -224,6 +227,9 @@ class OpenApiTest {
                 String name = id + " " + status;
                 if (name.matches("(subscribe|stream|monitor) 200")) {
                     return; // These responses never end; the tests in the events package cover them.
+                }
+                if (name.matches("graphql [24]00")) {
+                    return; // Another module answers these; the server's GraphQL tests cover them.
                 }
                 described.add(name);
                 assertThat(requests).as("a request that is answered so").containsKey(name);

@@ -92,6 +92,7 @@ public final class RestFixture implements AutoCloseable {
                     this::health,
                     routes,
                     List.of(),
+                    List.of(),
                     replies -> {
                         respAnswers.incrementAndGet();
                         return resp(replies);

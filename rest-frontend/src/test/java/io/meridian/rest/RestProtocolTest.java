@@ -562,6 +562,7 @@ class RestProtocolTest {
                             (path, query, answer) -> answer.accept(new RestServer.HealthReport(true, "")),
                             Routes.NONE,
                             List.of(),
+                            List.of(),
                             replies -> new byte[0],
                             loops,
                             NioServerSocketChannel.class,

@@ -77,13 +77,13 @@ final class ArchitectureTest {
 
             resp
 
-            rest.message rest.signature rest.parse rest.transport rest.events rest
+            rest.message rest.signature rest.parse rest.transport rest.events rest.dialect rest
 
             control.common control.alarm control.operation control.doctor control.records control.catalog control.usage
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup control.backup.database
 
-            graphql
+            graphql.schema graphql.document graphql.response graphql
 
             edge.common edge.origin
             edge

@@ -39,6 +39,11 @@ public interface EventFeed {
         return false;
     }
 
+    /** The format of push messages, if it is not one of the REST API's. */
+    default Optional<PushEncoder> pushEncoder() {
+        return Optional.empty();
+    }
+
     /** Encodes the final event of a stream that the server ends. */
     byte[] error(String reason);
 

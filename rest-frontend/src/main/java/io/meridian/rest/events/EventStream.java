@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ public final class EventStream {
     private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
     private static final byte[] KEEP_ALIVE = ": keepalive\n\n".getBytes(StandardCharsets.US_ASCII);
     private static final String SLOW_CLIENT = "ERR this client reads too slowly: its pending messages were dropped";
+    private static final String NO_BUFFER = "BUSY too many large events on this node are waiting to be read; reconnect";
 
     /**
      * Even if all other streams of an HTTP/2 connection have a chunk pending, one response still fits into the
@@ -88,7 +90,32 @@ public final class EventStream {
 
     /** Sends a push message from the session. */
     public void push(Reply message) {
-        send(feed.isBase64() ? all.base64Event(message) : all.event(message));
+        Optional<PushEncoder> encoder = feed.pushEncoder();
+        if (encoder.isPresent()) {
+            push(message, encoder.get());
+        } else {
+            send(feed.isBase64() ? all.base64Event(message) : all.event(message));
+        }
+    }
+
+    private void push(Reply message, PushEncoder encoder) {
+        if (isEnding || isClosed) {
+            return;
+        }
+        // Clients choose their encoders, so each of them could otherwise have its own copy of a large message.
+        if (!all.mayEncode(message, encoder)) {
+            abort(NO_BUFFER);
+            return;
+        }
+        byte[] event = all.event(message, encoder);
+        if (event.length > 0) {
+            send(event);
+        }
+    }
+
+    /** Sends a comment, so that the client receives the response's head before the first event. */
+    public void sendComment() {
+        send(KEEP_ALIVE);
     }
 
     /** Sends an event, unless the stream is ending. The caller must not modify the array afterwards. */

@@ -3,12 +3,12 @@ package io.meridian.rest.events;
 
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplySize;
 import io.meridian.router.LoopContext;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,22 +44,27 @@ public final class OpenEventStreams {
     private boolean isTicking;
     private final LastEvent lastText = new LastEvent(PushMessageFeed::event);
     private final LastEvent lastBase64 = new LastEvent(PushMessageFeed::base64Event);
+    private @Nullable LastEvent lastCustom;
 
     /** The last message that was encoded in one format. */
     private static final class LastEvent {
-        private final Function<Reply, byte[]> encoder;
+        private final PushEncoder encoder;
         private @Nullable Reply message;
         private byte[] event = {};
 
-        LastEvent(Function<Reply, byte[]> encoder) {
+        LastEvent(PushEncoder encoder) {
             this.encoder = encoder;
         }
 
         // Identity is intended: all subscribers receive the same object.
         @SuppressWarnings("ReferenceEquality")
+        boolean has(Reply next) {
+            return next == message;
+        }
+
         byte[] of(Reply next) {
-            if (next != message) {
-                event = encoder.apply(next);
+            if (!has(next)) {
+                event = encoder.encode(next);
                 message = next;
             }
             return event;
@@ -151,6 +156,7 @@ public final class OpenEventStreams {
         seconds++;
         lastText.forget();
         lastBase64.forget();
+        lastCustom = null;
         sendKeepAlives();
         isTicking = !open.isEmpty();
         if (isTicking) {
@@ -174,9 +180,24 @@ public final class OpenEventStreams {
         return lastText.of(of);
     }
 
-    /** Like {@link #event}, as a JSON array of base64 strings. */
+    /** Like {@link #event(Reply)}, as a JSON array of base64 strings. */
     byte[] base64Event(Reply of) {
         return lastBase64.of(of);
+    }
+
+    /** Like {@link #event(Reply)}, in a feed's own format. */
+    byte[] event(Reply of, PushEncoder encoder) {
+        if (lastCustom == null || !lastCustom.encoder.equals(encoder)) {
+            lastCustom = new LastEvent(encoder);
+        }
+        return lastCustom.of(of);
+    }
+
+    /** Whether the budget allows a message's event in this format. A small or shared one is always allowed. */
+    boolean mayEncode(Reply message, PushEncoder encoder) {
+        return !isExhausted()
+                || ReplySize.onWire(message, REDUCED_BYTES_MAX) <= REDUCED_BYTES_MAX
+                || (lastCustom != null && lastCustom.has(message) && lastCustom.encoder.equals(encoder));
     }
 
     /**

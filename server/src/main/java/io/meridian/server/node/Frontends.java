@@ -2,6 +2,7 @@
 package io.meridian.server.node;
 
 import io.meridian.engine.Reply;
+import io.meridian.graphql.GraphqlApi;
 import io.meridian.http.Routes;
 import io.meridian.resp.InputBudget;
 import io.meridian.resp.RespLimits;
@@ -62,12 +63,14 @@ record Frontends(
     }
 
     RestServer restServer(InetSocketAddress address, Routes routes, List<RestService> services) throws IOException {
+        RestLimits restLimits = restLimits();
         return new RestServer(
                 router,
-                restLimits(),
+                restLimits,
                 this::answerHealth,
                 routes,
                 services,
+                List.of(new GraphqlApi(router.commands(), restLimits, router.longReads())),
                 Frontends::respBytes,
                 shared.loops().group(),
                 shared.loops().channelType(),

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.rest.dialect;
+
+import io.meridian.engine.Reply;
+import java.util.List;
+
+/** Builds the response body for one request's replies. What it adds to them counts towards the reply budgets. */
+public interface ReplyEncoder {
+    String contentType();
+
+    /** The approximate size of the parts of the body that do not depend on the replies. */
+    long fixedBytes();
+
+    /** About how many bytes the body needs for the reply of the command at this index, beyond the reply's own size. */
+    long addedBytes(int index, Reply reply);
+
+    /** Encodes the replies, one per command. */
+    byte[] encode(List<Reply> replies);
+}
