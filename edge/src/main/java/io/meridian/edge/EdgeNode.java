@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge;
 
+import io.meridian.edge.cache.EdgeCache;
 import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeGauge;
 import io.meridian.edge.common.EdgeSettings;
@@ -78,7 +79,8 @@ public final class EdgeNode implements AutoCloseable {
     }
 
     private void startParts() throws BindException {
-        // The cache: EdgeCache cache = new EdgeCache(..); closing.push(cache::close);
+        EdgeCache cache = new EdgeCache(origins, settings, counters, ports.loops());
+        closing.push(cache::close);
 
         // The RESP frontend: serveResp(new ..(..));
 

@@ -141,10 +141,27 @@ public final class Origins implements AutoCloseable {
         return dialed;
     }
 
+    /**
+     * Connects like {@link #dial}, but to another origin than that of a dialed connection.
+     *
+     * @param attempt consecutive values try the other origins in turn
+     */
+    public Future<Channel> dialOther(EventLoop loop, Channel current, int attempt) {
+        Endpoint avoided = current.attr(ENDPOINT).get();
+        List<Endpoint> others =
+                usable.stream().filter(endpoint -> !endpoint.equals(avoided)).toList();
+        if (others.isEmpty()) {
+            return loop.newFailedFuture(new NoOriginException("this edge has no other usable origin"));
+        }
+        Promise<Channel> dialed = loop.newPromise();
+        dial(List.of(others.get(Math.floorMod(attempt, others.size()))), loop, dialed);
+        return dialed;
+    }
+
     private void dial(List<Endpoint> candidates, EventLoop loop, Promise<Channel> dialed) {
         if (candidates.isEmpty()) {
             requestProbe();
-            dialed.tryFailure(new NoOriginException(whyNone()));
+            dialed.tryFailure(new NoOriginException(outageReason()));
             return;
         }
         Endpoint endpoint = candidates.getFirst();
@@ -167,7 +184,8 @@ public final class Origins implements AutoCloseable {
         });
     }
 
-    private String whyNone() {
+    /** Why no origin is usable, in words that may be shown to a client. */
+    public String outageReason() {
         List<Health> found = probes.stream().map(Probe::health).toList();
         if (found.contains(Health.FORBIDDEN)) {
             return "this edge's address is not in its origin's edges.allowed-ips";

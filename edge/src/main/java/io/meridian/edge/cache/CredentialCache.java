@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.edge.cache;
+
+import io.meridian.edge.common.EdgeEvent;
+import io.meridian.edge.link.Credential;
+import io.meridian.edge.link.Link;
+import io.meridian.edge.link.Watermark;
+import io.meridian.engine.ByteBudget;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.command.Command;
+import io.meridian.router.edge.protocol.LinkGrant;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One credential's part of the cache, from its first read until it is idle, refused or reset. Safe for any thread; the
+ * link's events and all waiting happen on its loop.
+ */
+final class CredentialCache {
+    static final long IDLE_MILLIS = 120_000;
+
+    private static final long WAITING_BYTES_MAX = 2 << 20;
+    /** The heap overhead of a waiting read and its fill. */
+    private static final int MISS_BYTES = 512;
+
+    /** Learns how the cache of a credential ends. */
+    interface Owner {
+        void closed(Credential credential, boolean isRefused);
+    }
+
+    private final CacheContext context;
+    private final Credential credential;
+    private final EventLoop loop;
+    private final LoginLimits.Attempt firstLogin;
+    private final Owner owner;
+    private final Link link;
+    private final Misses misses;
+    private final ByteBudget waiting = new ByteBudget(WAITING_BYTES_MAX);
+    /** Null before the first login, and after closing. */
+    private volatile @Nullable LinkState state;
+
+    private volatile boolean wasUsed;
+    private long idleMillis;
+    private @Nullable Future<?> ticking;
+    private boolean isClosed;
+
+    CredentialCache(
+            CacheContext context, Credential credential, EventLoop loop, LoginLimits.Attempt firstLogin, Owner owner) {
+        this.context = context;
+        this.credential = credential;
+        this.loop = loop;
+        this.firstLogin = firstLogin;
+        this.owner = owner;
+        this.link = new Link(
+                credential,
+                context.dialer(),
+                loop,
+                context.clockMillis(),
+                context.settings().originTimeout(),
+                new LinkEvents());
+        this.misses = new Misses(context, loop, link);
+    }
+
+    void start() {
+        loop.execute(() -> {
+            ticking =
+                    loop.scheduleWithFixedDelay(this::tick, Link.TICK_MILLIS, Link.TICK_MILLIS, TimeUnit.MILLISECONDS);
+            link.open();
+        });
+    }
+
+    CompletableFuture<ReadResult> read(ReadRequest request, Command command) {
+        markUsed();
+        ReadKey key = ReadKey.of(this, request, command);
+        LinkState now = state;
+        ReadResult known = now == null ? null : now.lookUp(request, key);
+        return now == null || known == null
+                ? miss(request, key)
+                : CompletableFuture.completedFuture(now.metered(known, request.line()));
+    }
+
+    private CompletableFuture<ReadResult> miss(ReadRequest request, ReadKey key) {
+        long bytes =
+                MISS_BYTES + request.line().heapBytes() + request.position().heapBytes();
+        if (!waiting.tryAcquire(bytes)) {
+            return CompletableFuture.completedFuture(ReadResult.BYPASS);
+        }
+        if (!context.waiting().tryAcquire(bytes)) {
+            waiting.release(bytes);
+            return CompletableFuture.completedFuture(ReadResult.BYPASS);
+        }
+        CompletableFuture<ReadResult> result = new CompletableFuture<>();
+        var _ = result.whenComplete((_, _) -> {
+            waiting.release(bytes);
+            context.waiting().release(bytes);
+        });
+        Misses.Miss miss = new Misses.Miss(request.retained(), key, context.nowMillis(), result);
+        try {
+            loop.execute(() -> misses.add(miss));
+        } catch (RejectedExecutionException stopping) {
+            result.complete(ReadResult.BYPASS);
+        }
+        return result;
+    }
+
+    boolean isCached(ReadRequest request, Command command) {
+        LinkState now = state;
+        return now != null && now.lookUp(request, ReadKey.of(this, request, command)) instanceof ReadResult.Served;
+    }
+
+    boolean admits(InetAddress client, List<String> hosts) {
+        LinkState now = state;
+        return now != null && now.admits(client, hosts);
+    }
+
+    void wrote(WrittenKeys keys) {
+        markUsed();
+        LinkState now = state;
+        if (now != null) {
+            now.wrote(keys);
+        }
+    }
+
+    private void markUsed() {
+        // Reading first keeps the cache line shared between the threads that serve hits.
+        if (!wasUsed) {
+            wasUsed = true;
+        }
+    }
+
+    private void tick() {
+        idleMillis = wasUsed ? 0 : idleMillis + Link.TICK_MILLIS;
+        wasUsed = false;
+        LinkState now = state;
+        // During an outage nothing could refill the entries, so they are kept as long as they can be served.
+        boolean isIdle = idleMillis >= IDLE_MILLIS && context.dialer().isAvailable();
+        if (isIdle || (now != null && now.isTooStale())) {
+            close(false);
+        } else {
+            link.tick();
+        }
+    }
+
+    /** Closes the link and drops the entries, soon. */
+    Future<?> stop() {
+        return loop.submit(() -> close(false));
+    }
+
+    private void close(boolean isRefused) {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        if (ticking != null) {
+            ticking.cancel(false);
+        }
+        dropEntries();
+        state = null;
+        firstLogin.end(false);
+        link.close();
+        owner.closed(credential, isRefused);
+        misses.close();
+    }
+
+    private void dropEntries() {
+        LinkState old = state;
+        if (old != null) {
+            old.close();
+        }
+    }
+
+    private final class LinkEvents implements Link.Listener {
+        @Override
+        public void opened(LinkGrant grant, Watermark watermark) {
+            countReset();
+            dropEntries();
+            LinkState next = context.databases()
+                    .join(
+                            grant.databaseId(),
+                            share -> new LinkState(context, loop, grant, share, link.meter(), watermark))
+                    .orElse(null);
+            state = next;
+            if (next == null) {
+                close(true);
+            } else {
+                firstLogin.end(true);
+                misses.restart(next);
+            }
+        }
+
+        @Override
+        public void invalidated(Bytes key) {
+            Objects.requireNonNull(state).invalidate(key);
+        }
+
+        @Override
+        public void invalidatedAll() {
+            Objects.requireNonNull(state).invalidateAll();
+        }
+
+        @Override
+        public void progressed(Watermark watermark) {
+            LinkState now = state;
+            if (now != null) {
+                now.progressed(watermark);
+                misses.progressed(now);
+            }
+        }
+
+        @Override
+        public void interrupted() {
+            LinkState now = state;
+            if (now == null) {
+                close(false);
+            } else {
+                now.disconnected();
+                misses.restart(now);
+            }
+        }
+
+        @Override
+        public void refused() {
+            countReset();
+            close(true);
+        }
+
+        @Override
+        public void reset() {
+            countReset();
+            close(false);
+        }
+
+        private void countReset() {
+            if (state != null) {
+                context.counters().count(EdgeEvent.LINK_RESET);
+            }
+        }
+    }
+}

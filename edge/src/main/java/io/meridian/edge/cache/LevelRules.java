@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.edge.cache;
+
+import io.meridian.edge.cache.ReadResult.Served;
+import io.meridian.edge.cache.ReadResult.Source;
+import io.meridian.edge.link.Freshness;
+import io.meridian.edge.link.OriginRead;
+import io.meridian.edge.link.Position;
+import io.meridian.edge.link.Watermark;
+import io.meridian.metadata.Consistency;
+import io.meridian.router.edge.protocol.LinkGrant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a reply meets a read's consistency level; see docs/consistency.md.
+ *
+ * <p>A reply that was read at position i, and not invalidated up to the watermark H, is right for every state from i to
+ * the later of i and H. It may be served if one of those states is new enough for the session and the staleness bound.
+ */
+final class LevelRules {
+    private LevelRules() {}
+
+    /** The level of a read, chosen as an origin would. */
+    static Consistency levelOf(ReadRequest request, LinkGrant grant) {
+        if (request.level() != null) {
+            return request.level();
+        }
+        if (grant.userLevel().isPresent()) {
+            return grant.userLevel().get();
+        }
+        if (!request.credential().isRest()) {
+            return grant.respLevel();
+        }
+        return request.hasSyncToken() && grant.restLevel().isEventual() ? Consistency.SESSION : grant.restLevel();
+    }
+
+    /** An upper bound on a reply's staleness at a given time; {@link Freshness#UNKNOWN} if there is none. */
+    static long stalenessOf(OriginRead read, Watermark watermark, long atMillis) {
+        return Math.min(
+                read.freshness().stalenessAt(atMillis), watermark.freshness().stalenessAt(atMillis));
+    }
+
+    /**
+     * The result of a read that began at a given time; null if the reply does not meet its level.
+     *
+     * @param level any but linearizable
+     * @param watermark one up to which the reply has not been invalidated
+     */
+    static @Nullable Served serve(
+            OriginRead read, Watermark watermark, Consistency level, Position session, long atMillis, Source source) {
+        long stalenessMillis = stalenessOf(read, watermark, atMillis);
+        boolean isNewEnough = level.isEventual()
+                || read.covered().covers(session)
+                || watermark.position().covers(session);
+        Position next = covering(session, read.token(), watermark.position());
+        if (!isNewEnough || !level.allows(stalenessMillis) || next == null) {
+            return null;
+        }
+        long ageMillis = source == Source.MISS ? 0 : stalenessMillis;
+        return new Served(read.reply(), source, ageMillis, stalenessMillis, level, next, read.region(), read.node());
+    }
+
+    /** One of the three positions that covers the first two. The session's comes last, because a client wrote it. */
+    private static @Nullable Position covering(Position session, Position read, Position watermark) {
+        if (read.covers(session)) {
+            return read;
+        }
+        if (watermark.covers(session) && watermark.covers(read)) {
+            return watermark;
+        }
+        return session.covers(read) ? session : null;
+    }
+
+    /** Whether the origin's own replica is unfit for a read, so that a fill would be in vain. */
+    static boolean isBeyondOrigin(Watermark watermark, Consistency level, Position session) {
+        if (watermark.position().isNone()) {
+            return false;
+        }
+        return !level.allows(watermark.freshness().replicaStalenessMillis())
+                || (!level.isEventual() && !watermark.position().canReach(session));
+    }
+}

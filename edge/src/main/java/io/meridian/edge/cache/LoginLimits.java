@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.edge.cache;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.meridian.edge.link.Credential;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the links that are opened for credentials that no origin has accepted yet, so that guessing costs neither
+ * connections nor the places of good links. A client that is limited still passes through. Safe for any thread.
+ */
+final class LoginLimits {
+    static final int FAILURES_PER_ADDRESS_MAX = 32;
+    static final Duration PENALTY = Duration.ofSeconds(5);
+
+    private static final int CONCURRENT_MAX = 128;
+    private static final int CREDENTIAL_BYTES_MAX = 4_096;
+    private static final int REMEMBERED_MAX = 10_000;
+
+    private final Semaphore concurrent = new Semaphore(CONCURRENT_MAX);
+    /** The fingerprints of credentials that were refused. */
+    private final Cache<Long, Boolean> refused;
+    /** For each address, the logins that have failed or are in progress. */
+    private final Cache<InetAddress, AtomicInteger> unproven;
+
+    LoginLimits(LongSupplier clockMillis) {
+        Caffeine<Object, Object> briefly = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .maximumSize(REMEMBERED_MAX)
+                .ticker(() -> TimeUnit.MILLISECONDS.toNanos(clockMillis.getAsLong()))
+                .expireAfterWrite(PENALTY);
+        this.refused = briefly.build();
+        this.unproven = briefly.build();
+    }
+
+    /** Begins a credential's first login; empty if it must not be tried now. */
+    Optional<Attempt> begin(Credential credential, InetAddress client) {
+        if (credential.byteCount() > CREDENTIAL_BYTES_MAX || refused.getIfPresent(credential.fingerprint()) != null) {
+            return Optional.empty();
+        }
+        AtomicInteger ofAddress = unproven.get(client, _ -> new AtomicInteger());
+        if (ofAddress.get() >= FAILURES_PER_ADDRESS_MAX || !concurrent.tryAcquire()) {
+            return Optional.empty();
+        }
+        ofAddress.incrementAndGet();
+        return Optional.of(new Attempt(ofAddress));
+    }
+
+    void refuse(Credential credential) {
+        refused.put(credential.fingerprint(), true);
+    }
+
+    /** A login in progress. Not thread-safe. */
+    final class Attempt {
+        private final AtomicInteger ofAddress;
+        private boolean hasEnded;
+
+        private Attempt(AtomicInteger ofAddress) {
+            this.ofAddress = ofAddress;
+        }
+
+        /** Ends the attempt; only the first call counts. */
+        void end(boolean isAccepted) {
+            if (!hasEnded) {
+                hasEnded = true;
+                concurrent.release();
+                ofAddress.addAndGet(isAccepted ? -1 : 0);
+            }
+        }
+    }
+}

@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.edge.link;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.router.edge.protocol.LinkGrant;
+import io.meridian.router.edge.protocol.Progress;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One credential's link to the origins. It reconnects by itself, and moves to another origin if its own is stale or no
+ * longer preferred. Confined to its event loop.
+ *
+ * <p>A move opens the new connection first, and keeps the old one unless the new origin is current. So if all origins
+ * are cut off from the home region, the cache's entries survive.
+ */
+public final class Link {
+    /** How often {@link #tick} must be called. */
+    public static final long TICK_MILLIS = 1_000;
+
+    private static final int TICKS_BETWEEN_MOVES = 5;
+    private static final Reply INVALIDATE = Reply.Bulk.of("invalidate");
+
+    /** Receives a link's events in the origin's order. */
+    public interface Listener {
+        /** A new connection is up. It knows nothing of earlier reads, and those in flight will not be answered. */
+        void opened(LinkGrant grant, Watermark watermark);
+
+        /** A key has changed in some numbered database. */
+        void invalidated(Bytes key);
+
+        void invalidatedAll();
+
+        void progressed(Watermark watermark);
+
+        /** There is no connection, and reads in flight will not be answered. The link keeps trying. */
+        void interrupted();
+
+        /** An origin has refused the login. The link is closed. */
+        void refused();
+
+        /** The credential, its rights or its database have changed. The link is closed. */
+        void reset();
+    }
+
+    /** Receives the outcome of one read. */
+    public interface ReadListener {
+        void read(OriginRead read);
+
+        /** The origin replied with an error. */
+        void refused();
+
+        void tooLarge();
+    }
+
+    private final Credential credential;
+    private final LinkDialer dialer;
+    private final EventLoop loop;
+    private final LongSupplier clockMillis;
+    private final long silentTicksMax;
+    private final Listener listener;
+    private final HitMeter meter = new HitMeter();
+    private final LinkConnection.Owner events = new Events();
+
+    private @Nullable LinkConnection current;
+    private Watermark watermark = Watermark.empty(0);
+    /** The connection that is logging in, or that waits for its first progress to replace the current one. */
+    private @Nullable LinkConnection candidate;
+
+    private @Nullable LinkGrant candidateGrant;
+    private boolean isDialing;
+    private boolean isClosed;
+    private int ticksSinceDial;
+    private int moveAttempts;
+
+    /** @param clockMillis a monotonic clock */
+    public Link(
+            Credential credential,
+            LinkDialer dialer,
+            EventLoop loop,
+            LongSupplier clockMillis,
+            Duration originTimeout,
+            Listener listener) {
+        this.credential = credential;
+        this.dialer = dialer;
+        this.loop = loop;
+        this.clockMillis = clockMillis;
+        this.silentTicksMax = Math.ceilDiv(originTimeout.toMillis(), TICK_MILLIS);
+        this.listener = listener;
+    }
+
+    public HitMeter meter() {
+        return meter;
+    }
+
+    public void open() {
+        connect(dialer.dial(loop));
+    }
+
+    /** Sends a read. The link must be up. */
+    public void read(int number, Args line, ReadListener outcome) {
+        Objects.requireNonNull(current).read(number, line, outcome);
+    }
+
+    public void tick() {
+        ticksSinceDial++;
+        if (candidate != null) {
+            candidate.tick(silentTicksMax);
+        }
+        if (current != null) {
+            current.tick(silentTicksMax);
+        }
+        boolean mayDial = !isClosed && !isDialing && candidate == null && dialer.isAvailable();
+        LinkConnection connection = current;
+        if (connection == null) {
+            meter.repeatAllowance();
+            if (mayDial) {
+                open();
+            }
+            return;
+        }
+        connection.ping();
+        reportHits();
+        if (mayDial && ticksSinceDial >= TICKS_BETWEEN_MOVES) {
+            moveIfWorthwhile(connection);
+        }
+    }
+
+    private void moveIfWorthwhile(LinkConnection connection) {
+        if (!isCurrent(watermark)) {
+            connect(dialer.dialOther(loop, connection.channel(), moveAttempts++));
+        } else if (!dialer.isPreferred(connection.channel())) {
+            open();
+        }
+    }
+
+    private boolean isCurrent(Watermark mark) {
+        return mark.freshness().stalenessAt(clockMillis.getAsLong()) <= Freshness.CURRENT_MILLIS;
+    }
+
+    private void connect(Future<Channel> dialed) {
+        isDialing = true;
+        ticksSinceDial = 0;
+        var _ = dialed.addListener(_ -> {
+            isDialing = false;
+            if (!dialed.isSuccess()) {
+                candidateFailed();
+            } else if (isClosed) {
+                var _ = dialed.getNow().close();
+            } else {
+                logIn(dialed.getNow());
+            }
+        });
+    }
+
+    private void logIn(Channel channel) {
+        LinkConnection connection = new LinkConnection(channel, loop, clockMillis, events);
+        candidate = connection;
+        channel.pipeline().addLast(connection);
+        connection.send(credential.linkRequest(), reply -> {
+            if (reply instanceof Reply.Failure) {
+                loginRefused();
+            } else if (current == null) {
+                promote(connection, LinkGrant.of(reply));
+            } else {
+                candidateGrant = LinkGrant.of(reply);
+            }
+        });
+    }
+
+    private void loginRefused() {
+        closeCandidate();
+        if (current == null) {
+            close();
+            listener.refused();
+        }
+    }
+
+    private void promote(LinkConnection connection, LinkGrant grant) {
+        closeCurrent();
+        current = connection;
+        candidate = null;
+        candidateGrant = null;
+        watermark = Watermark.empty(connection.openedAtMillis());
+        meter.acknowledge(meter.reported());
+        meter.allow(grant.hitsAllowed());
+        listener.opened(grant, watermark);
+    }
+
+    private void candidateFailed() {
+        closeCandidate();
+        if (current == null && !isClosed) {
+            listener.interrupted();
+        }
+    }
+
+    private void reportHits() {
+        if (current == null || !current.hasFilled() || !meter.hasUnreported()) {
+            return;
+        }
+        Args report = meter.takeReport();
+        long upTo = meter.reported();
+        current.send(report, reply -> {
+            meter.acknowledge(upTo);
+            meter.allow(reply instanceof Reply.Int allowed ? allowed.value() : 0);
+        });
+    }
+
+    /** Reports the last hits, and closes the link without an event. */
+    public void close() {
+        isClosed = true;
+        closeCandidate();
+        closeCurrent();
+    }
+
+    private void closeCandidate() {
+        if (candidate != null) {
+            candidate.close();
+        }
+        candidate = null;
+        candidateGrant = null;
+    }
+
+    private void closeCurrent() {
+        reportHits();
+        if (current != null) {
+            current.close();
+        }
+        current = null;
+    }
+
+    private final class Events implements LinkConnection.Owner {
+        @Override
+        public void pushed(LinkConnection connection, Reply.Push push) {
+            if (!connection.equals(current)) {
+                pushedToCandidate(connection, push);
+            } else if (Progress.isOne(push)) {
+                progressed(connection, Progress.of(push));
+            } else if (Progress.isReset(push)) {
+                close();
+                listener.reset();
+            } else if (push.items().size() == 2 && push.items().getFirst().equals(INVALIDATE)) {
+                invalidated(push.items().getLast());
+            }
+        }
+
+        private void pushedToCandidate(LinkConnection connection, Reply.Push push) {
+            if (candidateGrant == null || !Progress.isOne(push)) {
+                return;
+            }
+            Progress progress = Progress.of(push);
+            if (current == null || isCurrent(connection.watermarkOf(progress))) {
+                promote(connection, candidateGrant);
+                progressed(connection, progress);
+            } else {
+                closeCandidate();
+            }
+        }
+
+        private void progressed(LinkConnection connection, Progress progress) {
+            watermark = connection.watermarkOf(progress);
+            meter.allow(progress.hitsAllowed());
+            if (meter.isReportUrgent()) {
+                reportHits();
+            }
+            listener.progressed(watermark);
+        }
+
+        private void invalidated(Reply keys) {
+            for (Reply key : keys instanceof Reply.Array array ? array.items() : List.of(keys)) {
+                if (key instanceof Reply.Bulk name) {
+                    listener.invalidated(name.bytes());
+                } else {
+                    listener.invalidatedAll();
+                }
+            }
+        }
+
+        @Override
+        public void lost(LinkConnection connection) {
+            dialer.reportFailure(connection.channel());
+            if (!connection.equals(current)) {
+                candidateFailed();
+                return;
+            }
+            current = null;
+            listener.interrupted();
+            // An origin also closes the links of a deleted database, and only a new login tells that from an outage.
+            if (!isClosed && !isDialing && candidate == null && ticksSinceDial > 0) {
+                open();
+            }
+        }
+    }
+}

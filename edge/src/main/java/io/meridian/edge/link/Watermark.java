@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.edge.link;
+
+/**
+ * How far a link's invalidations are complete. A reply that has not been invalidated is still right at this position,
+ * and the credential was still valid at the time of the freshness.
+ */
+public record Watermark(Position position, Freshness freshness) {
+    /** A watermark that confirms nothing but the credential. */
+    public static Watermark empty(long atMillis) {
+        return new Watermark(Position.NONE, new Freshness(atMillis, Freshness.UNKNOWN));
+    }
+}
