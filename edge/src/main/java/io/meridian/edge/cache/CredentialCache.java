@@ -124,7 +124,7 @@ final class CredentialCache {
         markUsed();
         LinkState now = state;
         if (now != null) {
-            now.wrote(keys);
+            context.databases().wrote(now.databaseId(), keys);
         }
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.cache;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** The databases that have links, by id. Safe for any thread. */
@@ -11,8 +11,7 @@ final class Databases {
     /** A tenant can make up any number of credentials, such as {@code user+bounded.1} and {@code user+bounded.2}. */
     static final int LINKS_MAX = 128;
 
-    private final Map<Integer, DatabaseShare> shares = new HashMap<>();
-    private volatile boolean areSeveral;
+    private final Map<Integer, DatabaseShare> shares = new ConcurrentHashMap<>();
 
     /** Creates the state of a database's new link; empty if the database has too many. */
     synchronized Optional<LinkState> join(int databaseId, Function<DatabaseShare, LinkState> create) {
@@ -22,7 +21,6 @@ final class Databases {
         }
         LinkState link = create.apply(share);
         share.links().add(link);
-        areSeveral = shares.size() > 1;
         return Optional.of(link);
     }
 
@@ -31,10 +29,17 @@ final class Databases {
             share.links().remove(link);
             return share.links().isEmpty() ? null : share;
         });
-        areSeveral = shares.size() > 1;
+    }
+
+    /** Invalidates a write's keys for all credentials of a database. */
+    void wrote(int databaseId, WrittenKeys keys) {
+        DatabaseShare share = shares.get(databaseId);
+        if (share != null) {
+            share.links().forEach(keys::invalidateIn);
+        }
     }
 
     boolean areSeveral() {
-        return areSeveral;
+        return shares.size() > 1;
     }
 }

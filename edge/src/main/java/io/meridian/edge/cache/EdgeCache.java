@@ -94,9 +94,14 @@ public final class EdgeCache implements AutoCloseable {
     /**
      * Invalidates a write's keys for all credentials of its database, fills in flight included. Call it when the
      * write's reply arrives or is lost, before the client learns of that.
-     *
-     * <p>Only a link tells a credential's database. So the first write of a credential that has not read opens one, and
-     * is itself left to the origin's invalidations.
+     */
+    public void wrote(int databaseId, WrittenKeys keys) {
+        context.databases().wrote(databaseId, keys);
+    }
+
+    /**
+     * Like {@link #wrote(int, WrittenKeys)}, for a write whose database is unknown. Only a link tells it, so the first
+     * write of a credential that has not read opens one, and is itself left to the origin's invalidations.
      */
     public void wrote(Credential credential, WrittenKeys keys) {
         CredentialCache cache = keys.isEmpty() ? null : cacheOf(credential, WRITERS);

@@ -169,9 +169,8 @@ final class LinkState {
         isConnected = false;
     }
 
-    /** Invalidates a write's keys for all credentials of the database. */
-    void wrote(WrittenKeys keys) {
-        share.links().forEach(keys::invalidateIn);
+    int databaseId() {
+        return grant.databaseId();
     }
 
     void invalidate(Bytes key) {

@@ -137,7 +137,7 @@ class EdgeCacheTest {
         assertThat(get(TOKEN, "from")).isEqualTo("hit 0");
         assertThat(get(TOKEN, "to")).isEqualTo("miss 0");
 
-        world.cache.wrote(Credential.ofToken(TOKEN), WrittenKeys.of(Args.of("flushall")));
+        world.cache.wrote(1, WrittenKeys.of(Args.of("flushall")));
         assertThat(get(TOKEN, "from")).isEqualTo("miss 0");
         assertThat(get("2-stranger", "to")).isEqualTo("hit 0");
     }
