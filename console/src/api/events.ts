@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useEffect, useEffectEvent, useState } from "react";
 import { useIsVisible } from "../lib/visibility";
-import { noResponse, request } from "./http";
+import { noResponse, request, type RequestOptions } from "./http";
 
 export interface ServerEvent {
   /** `message` unless the server named it. */
@@ -14,6 +14,8 @@ export interface StreamState {
   status: "off" | "hidden" | "connecting" | "open" | "ended";
   error?: Error;
 }
+
+const BASE64: RequestOptions = { headers: { "Meridian-Request-Encoding": "base64" } };
 
 function parseEvent(block: string): ServerEvent[] {
   const field = (name: string): string[] =>
@@ -41,8 +43,14 @@ async function readEvents(response: Response, onEvents: (events: ServerEvent[]) 
 /**
  * Reads server-sent events from a path below `/v2`, with `fetch` because `EventSource` cannot send a token in a header.
  * An undefined path closes the stream. A stream that has ended stays closed until the path changes.
+ *
+ * @param options another object opens another stream
  */
-export function useEventStream(path: string | undefined, onEvents: (events: ServerEvent[]) => void): StreamState {
+export function useEventStream(
+  path: string | undefined,
+  onEvents: (events: ServerEvent[]) => void,
+  options: RequestOptions = BASE64,
+): StreamState {
   const isVisible = useIsVisible();
   const [state, setState] = useState<StreamState>({ status: "connecting" });
   const deliver = useEffectEvent(onEvents);
@@ -57,7 +65,7 @@ export function useEventStream(path: string | undefined, onEvents: (events: Serv
         setState(next);
       }
     };
-    request(path, { headers: { "Meridian-Request-Encoding": "base64" }, signal: abort.signal, hasNoTimeout: true })
+    request(path, { ...options, signal: abort.signal, hasNoTimeout: true })
       .then((response) => {
         report({ status: "open" });
         return readEvents(response, (events) => deliver(events));
@@ -70,7 +78,7 @@ export function useEventStream(path: string | undefined, onEvents: (events: Serv
       abort.abort();
       setState({ status: "connecting" });
     };
-  }, [path, isVisible]);
+  }, [path, options, isVisible]);
 
   if (path === undefined) {
     return { status: "off" };

@@ -71,11 +71,20 @@ export function noResponse(): ApiError {
   return new ApiError(0, "This node does not respond. Check your connection, or open the console on another node.");
 }
 
+/** GraphQL has a list of errors, and every other API one. */
+interface ErrorBody {
+  error?: unknown;
+  errors?: { message?: unknown }[];
+}
+
 /** Reads the message of an error response. */
 export async function errorOf(response: Response): Promise<ApiError> {
-  const body: unknown = await response.json().catch(() => undefined);
-  const hasMessage = typeof body === "object" && body !== null && "error" in body;
-  return new ApiError(response.status, hasMessage ? String(body.error) : `The request failed (${response.status}).`);
+  const body = (await response.json().catch(() => undefined)) as ErrorBody | null | undefined;
+  const message = body?.error ?? body?.errors?.[0]?.message;
+  return new ApiError(
+    response.status,
+    message === undefined ? `The request failed (${response.status}).` : String(message),
+  );
 }
 
 /** Like {@link send}, but throws an {@link ApiError} unless the request succeeded. */

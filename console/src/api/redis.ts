@@ -33,6 +33,13 @@ export interface SendOptions {
 
 const sessionTokens = new Map<string, SessionToken>();
 
+/** The token that all views of a database share. */
+export function sessionOf(databaseId: string): SessionToken {
+  const session = sessionTokens.get(databaseId) ?? new SessionToken();
+  sessionTokens.set(databaseId, session);
+  return session;
+}
+
 /** The refusals that an `Idempotency-Key` alone can cause. They come with a nonce to send in its place. */
 const KEY_REFUSALS = [
   // Storing the key takes memory, even if the command frees some.
@@ -43,8 +50,8 @@ const KEY_REFUSALS = [
   /^(EXECABORT .*)?BUSY too many requests had an Idempotency-Key/,
 ];
 
-function isKeyRefusal(reply: unknown): boolean {
-  return reply instanceof RedisError && KEY_REFUSALS.some((refusal) => refusal.test(reply.message));
+export function isKeyRefusal(message: string): boolean {
+  return KEY_REFUSALS.some((refusal) => refusal.test(message));
 }
 
 function encode(command: Command): string[] {
@@ -101,8 +108,7 @@ export class Redis {
     options: SendOptions,
     once: Record<string, string>,
   ): Promise<Answer> {
-    const session = sessionTokens.get(this.databaseId) ?? new SessionToken();
-    sessionTokens.set(this.databaseId, session);
+    const session = sessionOf(this.databaseId);
     const sent = session.known;
     const consistency = sent.isPartial && options.consistency === "session" ? "linearizable" : options.consistency;
     const started = performance.now();
@@ -128,7 +134,7 @@ export class Redis {
     });
     const replies = parseReplies(new Uint8Array(body));
     const nonce = header("Meridian-Nonce");
-    if (nonce && isKeyRefusal(replies[0])) {
+    if (nonce && replies[0] instanceof RedisError && isKeyRefusal(replies[0].message)) {
       return this.post(commands, options, { "Meridian-Nonce": nonce });
     }
     const newToken = header("Upstash-Sync-Token");

@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import {
   Activity,
+  Braces,
   ChartLine,
   DatabaseZap,
   FolderTree,
@@ -46,6 +47,13 @@ const VIEWS: readonly View[] = [
     label: "CLI",
     icon: SquareTerminal,
     component: lazy(() => import("../cli/CliView")),
+    requires: "canReadData",
+  },
+  {
+    tab: "graphql",
+    label: "GraphQL",
+    icon: Braces,
+    component: lazy(() => import("../graphql/GraphQLView")),
     requires: "canReadData",
   },
   {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { toBase64Url, type Bytes } from "./bytes";
 
-export type DatabaseTab = "connect" | "data" | "cli" | "queue" | "topics" | "usage" | "diagnostics" | "settings";
+export type DatabaseTab =
+  "connect" | "data" | "cli" | "graphql" | "queue" | "topics" | "usage" | "diagnostics" | "settings";
 
 /** The addresses of views, after the `#`. */
 export const paths = {
