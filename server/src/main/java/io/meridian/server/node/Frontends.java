@@ -43,6 +43,15 @@ record Frontends(
     /** Buffered input may use up to 1/N of direct memory, whose limit defaults to the heap size. */
     private static final long WAITING_INPUT_SHARE = 4;
 
+    /** Longer than an election, during which edges should stay with their origin. */
+    private static final long CUT_OFF_MILLIS = 5_000;
+
+    /** Whether edges should prefer this node. One that hears no leader is ready too, but accepts no write. */
+    boolean isFitOrigin() {
+        return health.ready().isHealthy()
+                && router.views().stream().anyMatch(view -> view.leaderSilenceMillis() <= CUT_OFF_MILLIS);
+    }
+
     RespServer respServer(InetSocketAddress address) throws IOException {
         router.cacheLinks().domain(config.access().domain());
         return new RespServer(

@@ -209,9 +209,9 @@ public final class Serving implements AutoCloseable {
                     () -> own.reload(System.currentTimeMillis())));
             health.addReadinessCheck(NODE_CHECK, () -> Optional.of("is starting"));
             registerHealthChecks(health);
-            router.edges()
-                    .configure(config.access().edges(), () -> health.ready().isHealthy());
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
+            router.edges()
+                    .configure(config.access().edges(), frontends::isFitOrigin);
             this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
             this.rest = opened(listening(
                     "listen.rest",

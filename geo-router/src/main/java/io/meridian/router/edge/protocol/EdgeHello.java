@@ -44,7 +44,7 @@ public record EdgeHello(String name, String version, Map<String, Long> counters)
      * An origin's reply.
      *
      * @param protocol the newest version that the origin speaks
-     * @param isReady whether it is fit to be an origin, which is what its {@code /readyz} says
+     * @param isReady whether it is fit to be an origin: its {@code /readyz} passes, and it hears a leader
      */
     public record Response(long protocol, boolean isReady) {
         private static final Reply PROTOCOL_FIELD = Reply.Bulk.of("protocol");
