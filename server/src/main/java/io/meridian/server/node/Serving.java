@@ -210,8 +210,7 @@ public final class Serving implements AutoCloseable {
             health.addReadinessCheck(NODE_CHECK, () -> Optional.of("is starting"));
             registerHealthChecks(health);
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
-            router.edges()
-                    .configure(config.access().edges(), frontends::isFitOrigin);
+            router.edges().configure(config.access().edges(), frontends::isFitOrigin);
             this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
             this.rest = opened(listening(
                     "listen.rest",

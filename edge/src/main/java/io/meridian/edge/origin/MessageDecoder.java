@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.edge.link;
+package io.meridian.edge.origin;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
@@ -13,19 +13,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the RESP3 types that an origin sends on a link, from input that is split anywhere. It skips strings that
- * exceed a message's limit instead of buffering them. Not thread-safe.
+ * Decodes the RESP3 types that an origin sends on a link or to a probe, from input that is split anywhere. It skips
+ * strings that exceed a message's limit instead of buffering them. Not thread-safe.
  */
-final class MessageDecoder {
+public final class MessageDecoder {
     /** The limit for the strings of one message: a reply of 1 MiB, and what describes it. */
     static final int MESSAGE_BYTES_MAX = (1 << 20) + 16_384;
 
     /** Stands in for a skipped string. */
-    static final Reply SKIPPED = new Reply.Status("skipped");
+    public static final Reply SKIPPED = new Reply.Status("skipped");
 
     private static final int ITEMS_MAX = 16_384;
     private static final int DEPTH_MAX = 4;
-    /** Only an error is longer, and its text is not used. */
+    /** Only an error is longer, and its start says enough. */
     private static final int LINE_CHARS_MAX = 128;
 
     private static final int LINE_END_BYTES = 2;
@@ -42,12 +42,12 @@ final class MessageDecoder {
     /** The current string; null if it is skipped. */
     private byte @Nullable [] string;
 
-    MessageDecoder(Consumer<Reply> messages) {
+    public MessageDecoder(Consumer<Reply> messages) {
         this.messages = messages;
     }
 
     /** Consumes all of the input; throws CorruptBytesException if it is malformed. */
-    void decode(ByteBuf in) {
+    public void decode(ByteBuf in) {
         while (in.isReadable()) {
             if (missingBytes > 0) {
                 readString(in);
