@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -190,11 +191,19 @@ public final class SnapshotTest {
 
             Replica far = cluster.start("far").replica();
             AtomicInteger timesMissed = new AtomicInteger();
-            far.onEffects(_ -> {}, timesMissed::incrementAndGet, Effects.Interest.NONE);
+            AtomicBoolean wasUndelivered = new AtomicBoolean();
+            Runnable missed = () -> {
+                wasUndelivered.compareAndSet(false, far.deliveredIndex() < far.appliedIndex());
+                timesMissed.incrementAndGet();
+            };
+            far.onEffects(_ -> {}, missed, Effects.Interest.NONE);
 
             eventually("it has the snapshot", () -> far.counters().snapshotsLoaded() == 1);
             eventually("existing listeners are notified of the gap", () -> timesMissed.get() > 0);
             eventually("it serves", far::isServing);
+            assertThat(wasUndelivered)
+                    .as("the snapshot's index counts as delivered only after that")
+                    .isTrue();
             assertThat(TestClient.read(far, "STRLEN k299")).isEqualTo(new Reply.Int(20_000));
             client.run(cluster, "SET after install");
             eventually("it follows", () -> Reply.Bulk.of("install").equals(TestClient.read(far, "GET after")));

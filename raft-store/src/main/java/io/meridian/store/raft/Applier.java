@@ -432,7 +432,10 @@ public final class Applier extends StateMachineAdapter {
         try (var _ = sleep.folder().hold()) {
             // Databases that go to sleep during the loading count again.
             sleep.unsavedBytes().set(0);
-            state.replace(load(snapshot), index);
+            GroupState loaded = load(snapshot);
+            // The skipped entries do not count as delivered until the listeners know that they have missed them.
+            waiters.beginApply(state.appliedIndex() + 1);
+            state.replace(loaded, index);
         } catch (MemoryPauses.PausedException _) {
             return true; // Raft is about to be stopped, and loads the snapshot when it restarts.
         } catch (IOException | CorruptBytesException unusable) {
@@ -446,7 +449,7 @@ public final class Applier extends StateMachineAdapter {
         snapshots.segments().stateReplaced();
         var _ = sinceSnapshot.reset(state.memory().pinnedBytes());
         effectListeners.missed();
-        waiters.reached(index);
+        waiters.effectsDelivered(index);
         return true;
     }
 
