@@ -133,6 +133,10 @@ class OriginIT {
             assertThat(fields.node()).isEqualTo(NODE);
             assertThat(covers(fields.covered(), client.run("MERIDIAN TOKEN"))).isTrue();
             assertThat(covers(fields.token(), fields.covered())).isTrue();
+
+            client.pipeline(List.of("EXPIRE lasting 60", "HEXPIRE fields 60 FIELDS 1 a"));
+            var _ = link.awaitProgress(client.run("MERIDIAN TOKEN"));
+            assertThat(link.takeInvalidated()).containsExactly("lasting", "fields");
         }
     }
 

@@ -125,6 +125,11 @@ public final class Effects {
         /** Whether any change in a database is wanted; if not, the other methods are not called. */
         boolean wantsAny(int database);
 
+        /** Whether the expiry of a database's keys is wanted in time, even if the database must wake for it. */
+        default boolean wantsExpiries(int database) {
+            return wantsAny(database);
+        }
+
         /** Whether every change in a database is wanted. */
         boolean wantsAll(int database);
 
@@ -295,9 +300,9 @@ public final class Effects {
         }
     }
 
-    /** Whether any change in the database is wanted. */
-    public boolean wantsAnyEvent(int database) {
-        return interest.wantsAny(database);
+    /** See {@link Interest#wantsExpiries}. */
+    public boolean wantsExpiries(int database) {
+        return interest.wantsExpiries(database);
     }
 
     /** Whether every event in the database is wanted. */

@@ -4,7 +4,6 @@ package io.meridian.router.edge;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.command.Session.Tracking;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
 import io.meridian.router.common.Access;
@@ -15,7 +14,6 @@ import io.meridian.router.edge.protocol.LinkGrant;
 import io.meridian.router.edge.protocol.Progress;
 import io.meridian.router.session.Login;
 import io.meridian.router.session.SessionParts;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -54,7 +52,7 @@ final class CacheLink {
         clientState.protocol(3);
         clientState.library("LIB-NAME", "meridian-edge");
         parts.consistency().level(Consistency.EVENTUAL);
-        parts.tracking().track(new Tracking.Options(Tracking.Mode.ALL, false, 0, List.of()));
+        parts.tracking().trackForLink();
         parts.quota().stopMeteringSocket();
         this.shared = node.links()
                 .add(access.databaseId(), progress, parts.client().node().nanos());

@@ -19,6 +19,11 @@ public record NotificationInterest(
     }
 
     @Override
+    public boolean wantsExpiries(int database) {
+        return interests.wantsExpiries(database) || events.isExplicit(database);
+    }
+
+    @Override
     public boolean wantsAll(int database) {
         return interests.wantsAll(database) || events.isExplicit(database);
     }

@@ -22,6 +22,8 @@ public final class ChangeInterests implements Effects.Interest {
     // single keys.
     private final ConcurrentMap<Integer, Integer> any = new ConcurrentHashMap<>();
     private final ConcurrentMap<Integer, Integer> all = new ConcurrentHashMap<>();
+    // How many of the first kind are the links of edges, which know when their entries expire.
+    private final ConcurrentMap<Integer, Integer> links = new ConcurrentHashMap<>();
     private final KeyCounts keys = new KeyCounts();
     // The number of other nodes that need all changes of a database. It is separate from the clients' counts: otherwise
     // this node would request the same from its own upstreams, and two nodes could keep each other's interest alive
@@ -46,6 +48,11 @@ public final class ChangeInterests implements Effects.Interest {
     @Override
     public boolean wantsAny(int database) {
         return count.get() > 0 && (any.containsKey(database) || downstream.containsKey(database));
+    }
+
+    @Override
+    public boolean wantsExpiries(int database) {
+        return any.getOrDefault(database, 0) > links.getOrDefault(database, 0) || downstream.containsKey(database);
     }
 
     /** Whether a client of this node needs any changes of a database. */
@@ -77,6 +84,17 @@ public final class ChangeInterests implements Effects.Interest {
     void unregister(int database) {
         count.decrementAndGet();
         decrement(any, database);
+    }
+
+    /** Like {@link #register}, for a client that need not hear of expiries. */
+    void registerLink(int database) {
+        increment(links, database);
+        register(database);
+    }
+
+    void unregisterLink(int database) {
+        unregister(database);
+        decrement(links, database);
     }
 
     /** Registers an interest in all changes of a database. */

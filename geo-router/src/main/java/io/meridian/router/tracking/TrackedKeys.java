@@ -52,6 +52,7 @@ public final class TrackedKeys implements Session.Tracking {
     private final ScriptReads scriptReads;
     private Options options = Options.OFF;
     private boolean isBroken;
+    private boolean isLink;
     private int version;
     // The database of the tracked keys; valid while tracking is on.
     private int database;
@@ -118,7 +119,11 @@ public final class TrackedKeys implements Session.Tracking {
         }
         if (options.mode() == Mode.OFF) {
             database = clientState.databaseId();
-            interests.register(database);
+            if (isLink) {
+                interests.registerLink(database);
+            } else {
+                interests.register(database);
+            }
             trackingTable.add(this);
         }
         for (Bytes prefix : added) {
@@ -133,6 +138,15 @@ public final class TrackedKeys implements Session.Tracking {
         options = wanted;
         version++;
         setRedirectBroken(false);
+    }
+
+    /**
+     * Starts to track all reads of an edge's cache link, while tracking is off. The edge expires its entries itself, so
+     * no sleeping database wakes to report an expiry.
+     */
+    public void trackForLink() {
+        isLink = true;
+        track(new Options(Mode.ALL, false, 0, List.of()));
     }
 
     private void setRedirectBroken(boolean broken) {
@@ -431,7 +445,11 @@ public final class TrackedKeys implements Session.Tracking {
         }
         interests.budget().release(database, bytesOf(options.prefixes()));
         trackingTable.remove(this);
-        interests.unregister(database);
+        if (isLink) {
+            interests.unregisterLink(database);
+        } else {
+            interests.unregister(database);
+        }
         options = Options.OFF;
         cachingCommandsLeft = 0;
         setRedirectBroken(false);

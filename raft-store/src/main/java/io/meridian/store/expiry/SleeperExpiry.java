@@ -65,7 +65,7 @@ public final class SleeperExpiry {
         position = group.activeExpiry().forEachDueSleeper(position, now, (database, firstExpiry) -> {
             // One at a time, because thousands are due together after an outage.
             boolean isVisited = leads && now - firstExpiry > VISIT_MILLIS && wanted.isEmpty() && !sleep.isAnyWaking();
-            if ((isVisited || group.effects().wantsAnyEvent(database))
+            if ((isVisited || group.effects().wantsExpiries(database))
                     && sleep.repair().problemOf(database).isEmpty()) {
                 wanted.add(database);
             }
