@@ -7,12 +7,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the exception that ends a connection. Those that a client can cause must not fill the log. */
-final class ConnectionFaults {
+public final class ConnectionFaults {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionFaults.class);
 
     private ConnectionFaults() {}
 
-    static void log(String client, Throwable cause) {
+    public static void log(String client, Throwable cause) {
         if (cause instanceof IOException) {
             LOG.debug("{}: {}", client, cause.toString());
         } else if (cause instanceof DecoderException) {

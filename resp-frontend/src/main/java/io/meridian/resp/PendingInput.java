@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One client's raw input that is waiting to be processed, kept in the off-heap buffers that it was read into. Confined
  * to the event loop.
  */
-final class PendingInput {
+public final class PendingInput {
     private final InputBudget budget;
     private final IntSupplier database;
     // Most connections never have pending input.
@@ -19,21 +19,21 @@ final class PendingInput {
     // The database that the bytes are charged to. The client may log in to another before they are processed.
     private int charged;
 
-    PendingInput(InputBudget budget, IntSupplier database) {
+    public PendingInput(InputBudget budget, IntSupplier database) {
         this.database = database;
         this.budget = budget;
     }
 
     /** The memory in use, which is at most about twice the input's length, however small the reads were. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return buffers.isEmpty();
     }
 
-    void add(ByteBuf buffer) {
+    public void add(ByteBuf buffer) {
         ByteBuf last = buffers.peekLast();
         if (last != null && last.writableBytes() >= buffer.readableBytes()) {
             last.writeBytes(buffer);
@@ -44,7 +44,7 @@ final class PendingInput {
     }
 
     /** Adds a buffer at the front. */
-    void addFirst(ByteBuf buffer) {
+    public void addFirst(ByteBuf buffer) {
         buffers.addFirst(buffer.retain());
         charge(buffer);
     }
@@ -60,7 +60,7 @@ final class PendingInput {
     }
 
     /** Whether more input may be buffered. */
-    boolean hasCapacity() {
+    public boolean hasCapacity() {
         return budget.hasCapacity(payer(), bytes);
     }
 
@@ -70,8 +70,7 @@ final class PendingInput {
     }
 
     /** Removes the first buffer, which the caller must release. Returns null if there is none. */
-    @Nullable
-    ByteBuf poll() {
+    public @Nullable ByteBuf poll() {
         ByteBuf first = buffers.poll();
         if (first != null) {
             bytes -= first.capacity();
@@ -80,7 +79,7 @@ final class PendingInput {
         return first;
     }
 
-    void clear() {
+    public void clear() {
         for (ByteBuf buffer = poll(); buffer != null; buffer = poll()) {
             buffer.release();
         }

@@ -72,7 +72,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         this.origins = origins;
         this.loop = loop;
         this.loopContext = loopContext;
-        this.input = new RespInput(limits, loop);
+        this.input = new RespInput(limits.requestBytesMax(), loop);
         this.pendingInput = new PendingInput(loop.inputBudget(), this::databaseId);
         this.requestBudget = loop.requestBudget().share(this::databaseId, this::onBudgetGranted);
     }

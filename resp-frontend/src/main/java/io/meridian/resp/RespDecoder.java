@@ -20,7 +20,7 @@ final class RespDecoder {
     private static final int RETAINED_ARGS_MAX = 4096;
     private static final byte[] EMPTY = new byte[0];
 
-    private final RespLimits limits;
+    private final int requestBytesMax;
     private Args args = new Args();
     private boolean isAuthenticated;
     // The read position in the current command. All positions are indexes into the array passed to decode.
@@ -31,8 +31,8 @@ final class RespDecoder {
     // Where to resume the search for the end of an inline command.
     private int scanned;
 
-    RespDecoder(RespLimits limits) {
-        this.limits = limits;
+    RespDecoder(int requestBytesMax) {
+        this.requestBytesMax = requestBytesMax;
     }
 
     /** Sets whether the connection is authenticated, and so may send large commands. */
@@ -135,9 +135,9 @@ final class RespDecoder {
             if (!isAuthenticated && exceedsUnauthenticatedLimit(length)) {
                 throw new RespProtocolException("ERR Protocol error: unauthenticated bulk length");
             }
-            if (bytes + length > limits.requestBytesMax()) {
-                throw new RespProtocolException(Errors.requestTooLarge(limits.requestBytesMax(), bytes + length)
-                        .line());
+            if (bytes + length > requestBytesMax) {
+                throw new RespProtocolException(
+                        Errors.requestTooLarge(requestBytesMax, bytes + length).line());
             }
             bulkLength = (int) length;
         }

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * <p>The bytes of a read are decoded in the event loop's scratch array. Only the remainder, usually nothing or a
  * partial command, is copied to an array that the connection owns.
  */
-final class RespInput {
+public final class RespInput {
     private static final byte[] EMPTY = new byte[0];
     private final RespLoop loop;
     private final RespDecoder decoder;
@@ -25,13 +25,13 @@ final class RespInput {
     private int start;
     private int end;
 
-    RespInput(RespLimits limits, RespLoop loop) {
+    public RespInput(int requestBytesMax, RespLoop loop) {
         this.loop = loop;
-        this.decoder = new RespDecoder(limits);
+        this.decoder = new RespDecoder(requestBytesMax);
     }
 
     /** Sets whether the connection is authenticated, and so may send large commands. */
-    void setAuthenticated(boolean isAuthenticated) {
+    public void setAuthenticated(boolean isAuthenticated) {
         authenticated = isAuthenticated;
         decoder.setAuthenticated(isAuthenticated);
     }
@@ -42,7 +42,7 @@ final class RespInput {
      * @param consumer calls {@link #next} for each command that it wants; returns false to leave the remaining bytes
      *     unread
      */
-    void feed(ByteBuf bytes, BooleanSupplier consumer) {
+    public void feed(ByteBuf bytes, BooleanSupplier consumer) {
         boolean wantsMore = true;
         while (wantsMore && bytes.isReadable()) {
             if (start == end && bytes.readableBytes() <= loop.scratch().length) {
@@ -112,7 +112,7 @@ final class RespInput {
     }
 
     /** The memory that the partially received command will need, as far as it is known. Valid after {@link #next}. */
-    int neededBytes() {
+    public int neededBytes() {
         int needed = Math.max(end - start, decoder.neededFrom(start));
         if (needed <= RequestBudget.SHORT_BYTES_MAX) {
             return needed;
@@ -121,14 +121,14 @@ final class RespInput {
     }
 
     /** Whether another complete command is available. If so, call {@link #consume} or {@link #rewind} next. */
-    boolean next() throws RespProtocolException {
+    public boolean next() throws RespProtocolException {
         return decoder.decode(array, end);
     }
 
     /**
      * The command that {@link #next} found, valid until the following one. Empty for a blank line or an empty array.
      */
-    Args args() {
+    public Args args() {
         return decoder.args();
     }
 
@@ -137,7 +137,7 @@ final class RespInput {
         return array;
     }
 
-    void consume() {
+    public void consume() {
         start = decoder.position();
         decoder.restart(start);
     }
@@ -148,7 +148,7 @@ final class RespInput {
     }
 
     /** Rewinds, so that the command is decoded again. */
-    void rewind() {
+    public void rewind() {
         decoder.restart(start);
     }
 
@@ -158,7 +158,7 @@ final class RespInput {
     }
 
     /** Frees the array if it is empty, or shrinks it if it is large and holds only a few bytes. */
-    void trim() {
+    public void trim() {
         if (start == end) {
             release();
         } else if (isLarge() && neededBytes() <= RequestBudget.SHORT_BYTES_MAX) {
@@ -170,7 +170,7 @@ final class RespInput {
     }
 
     /** Discards the buffered input and frees the array. */
-    void release() {
+    public void release() {
         array = EMPTY;
         start = 0;
         end = 0;

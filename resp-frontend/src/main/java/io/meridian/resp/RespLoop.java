@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
  * The resources that the connections of one event loop share: a scratch array for input, and a pool of writers.
  * Confined to that event loop.
  */
-final class RespLoop {
+public final class RespLoop {
     private static final int SCRATCH_BYTES = 64 * 1024;
     /** A writer that grew beyond this size for a large reply is not returned to the pool. */
     private static final int WRITER_BYTES_MAX = 256 * 1024;
@@ -22,16 +22,16 @@ final class RespLoop {
     private long warnedNanos = System.nanoTime() - WARN_NANOS;
 
     /** Both budgets are shared by the whole node. */
-    RespLoop(InputBudget inputBudget, RequestBudget requestBudget) {
+    public RespLoop(InputBudget inputBudget, RequestBudget requestBudget) {
         this.inputBudget = inputBudget;
         this.requestBudget = requestBudget;
     }
 
-    InputBudget inputBudget() {
+    public InputBudget inputBudget() {
         return inputBudget;
     }
 
-    RequestBudget requestBudget() {
+    public RequestBudget requestBudget() {
         return requestBudget;
     }
 
@@ -39,12 +39,12 @@ final class RespLoop {
         return scratch;
     }
 
-    RespWriter borrow() {
+    public RespWriter borrow() {
         RespWriter writer = writers.pollFirst();
         return writer == null ? new RespWriter() : writer;
     }
 
-    void recycle(RespWriter writer) {
+    public void recycle(RespWriter writer) {
         if (writer.capacity() <= WRITER_BYTES_MAX) {
             writer.clear();
             writers.addFirst(writer);

@@ -5,7 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 
 /** Input that is not valid RESP or exceeds a limit. The client gets the error, and the connection is closed. */
-final class RespProtocolException extends Exception {
+public final class RespProtocolException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient Reply.Failure reply;
@@ -21,7 +21,7 @@ final class RespProtocolException extends Exception {
         this.reply = new Reply.Failure(line);
     }
 
-    Reply.Failure reply() {
+    public Reply.Failure reply() {
         return reply;
     }
 }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /** The RESP port: accepts connections from Redis clients. */
 public final class RespServer implements AutoCloseable {
@@ -91,11 +92,16 @@ public final class RespServer implements AutoCloseable {
                 origins.proxies(),
                 limits.connectionsMax(),
                 router.counters(),
-                new ClientPort.Protocol(
-                        "RESP",
-                        this::initConnection,
-                        channel -> channel.pipeline().addLast(new FinalResponse(TOO_MANY)),
-                        () -> new FinalResponse(NEEDS_TLS)));
+                protocol(this::initConnection));
+    }
+
+    /** The protocol of a RESP port whose clients get these handlers. */
+    public static ClientPort.Protocol protocol(Consumer<Channel> serve) {
+        return new ClientPort.Protocol(
+                "RESP",
+                serve,
+                channel -> channel.pipeline().addLast(new FinalResponse(TOO_MANY)),
+                () -> new FinalResponse(NEEDS_TLS));
     }
 
     private void initConnection(Channel channel) {

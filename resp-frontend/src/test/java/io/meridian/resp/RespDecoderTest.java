@@ -132,7 +132,7 @@ class RespDecoderTest {
 
     @Test
     void neededSizeIsKnownFromTheBulkLength() throws RespProtocolException {
-        RespDecoder decoder = new RespDecoder(new RespLimits(REQUEST_MAX, 0, 0, 0, 0, 0));
+        RespDecoder decoder = new RespDecoder(REQUEST_MAX);
         decoder.setAuthenticated(true);
         decoder.restart(0);
         byte[] bytes = "*2\r\n$3\r\nGET\r\n$5000\r\nab".getBytes(StandardCharsets.ISO_8859_1);
@@ -151,7 +151,7 @@ class RespDecoderTest {
 
     /** Decodes as a connection does: appends each piece, and drops the consumed bytes. */
     private static List<List<String>> decode(boolean trusted, String... pieces) throws RespProtocolException {
-        RespDecoder decoder = new RespDecoder(new RespLimits(REQUEST_MAX, 0, 0, 0, 0, 0));
+        RespDecoder decoder = new RespDecoder(REQUEST_MAX);
         decoder.setAuthenticated(trusted);
         decoder.restart(0);
         List<List<String>> commands = new ArrayList<>();

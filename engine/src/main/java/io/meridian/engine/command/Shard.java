@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.command;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -10,10 +14,22 @@ import java.util.List;
  * @param nodes the currently reachable nodes, including at least the answering one; the first is the master
  */
 public record Shard(String id, List<Node> nodes) {
+    private static final int ID_DIGITS = 40;
+
     public Shard {
         nodes = List.copyOf(nodes);
         if (nodes.isEmpty()) {
             throw new IllegalArgumentException("a shard must contain at least the answering node");
+        }
+    }
+
+    /** The id of a node or shard, derived from its name so that all nodes agree. Redis stores random ids instead. */
+    public static String idOf(String name) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest).substring(0, ID_DIGITS);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every JDK has SHA-256", impossible);
         }
     }
 

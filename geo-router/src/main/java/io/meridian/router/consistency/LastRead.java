@@ -80,15 +80,20 @@ public final class LastRead {
         return stalenessMillis;
     }
 
-    /** The reply to MERIDIAN LAST. An unknown staleness is -1. */
     Reply toReply() {
+        return reply(region, node, level(), index, stalenessMillis, group);
+    }
+
+    /** The reply to MERIDIAN LAST. An unknown staleness is -1. */
+    public static Reply reply(
+            String region, String node, String level, long index, long stalenessMillis, String group) {
         return new Reply.Pairs(List.of(
                 Reply.Bulk.of("region"),
                 Reply.Bulk.of(region),
                 Reply.Bulk.of("node"),
                 Reply.Bulk.of(node),
                 Reply.Bulk.of("level"),
-                Reply.Bulk.of(level()),
+                Reply.Bulk.of(level),
                 Reply.Bulk.of("index"),
                 new Reply.Int(index),
                 Reply.Bulk.of("staleness-ms"),

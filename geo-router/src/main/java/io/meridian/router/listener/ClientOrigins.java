@@ -3,15 +3,11 @@ package io.meridian.router.listener;
 
 import io.meridian.router.common.ClientOrigin;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import javax.net.ssl.ExtendedSSLSession;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SNIServerName;
 
 /**
  * Determines the {@link ClientOrigin} of one listener's clients. Safe for any thread.
@@ -25,17 +21,8 @@ public record ClientOrigins(Proxies proxies, Optional<String> domain) {
     /** The origin of a connection or of an HTTP/2 stream. The server name is known only after the TLS handshake. */
     public ClientOrigin of(Channel channel) {
         List<String> endpoints = new ArrayList<>();
-        for (Channel each = channel; each != null && domain.isPresent(); each = each.parent()) {
-            SslHandler tls = each.pipeline().get(SslHandler.class);
-            if (tls != null
-                    && tls.handshakeFuture().isSuccess()
-                    && tls.engine().getSession() instanceof ExtendedSSLSession session) {
-                for (SNIServerName name : session.getRequestedServerNames()) {
-                    if (name instanceof SNIHostName host) {
-                        addEndpoint(host.getAsciiName(), endpoints);
-                    }
-                }
-            }
+        if (domain.isPresent()) {
+            ClientTls.serverName(channel).ifPresent(host -> addEndpoint(host, endpoints));
         }
         return new ClientOrigin(Proxies.addressOf(channel), endpoints, false);
     }

@@ -10,7 +10,11 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
 import java.util.function.Supplier;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +84,23 @@ public final class ClientTls {
     /** Whether a client is known to use plaintext, even if it has sent nothing yet. */
     static boolean isPlain(ChannelPipeline pipeline) {
         return pipeline.get(TlsDetector.class) == null && pipeline.get(SslHandler.class) == null;
+    }
+
+    /** The host name in the finished TLS handshake of a connection, or of an HTTP/2 stream's connection. */
+    public static Optional<String> serverName(Channel channel) {
+        for (Channel each = channel; each != null; each = each.parent()) {
+            SslHandler tls = each.pipeline().get(SslHandler.class);
+            if (tls != null
+                    && tls.handshakeFuture().isSuccess()
+                    && tls.engine().getSession() instanceof ExtendedSSLSession session) {
+                for (SNIServerName name : session.getRequestedServerNames()) {
+                    if (name instanceof SNIHostName host) {
+                        return Optional.of(host.getAsciiName());
+                    }
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /**

@@ -10,11 +10,7 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -27,8 +23,6 @@ import java.util.function.Supplier;
  * connections. Nodes of other regions are never included.
  */
 final class RegionReport {
-    private static final int ID_DIGITS = 40;
-
     private final NodeConfig config;
     private final Store store;
     private final Supplier<Topology> topology;
@@ -42,7 +36,7 @@ final class RegionReport {
         this.config = config;
         this.store = store;
         this.topology = topology;
-        this.id = idOf(config.cluster() + "/" + new GroupId(config.region(), 0));
+        this.id = Shard.idOf(config.cluster() + "/" + new GroupId(config.region(), 0));
     }
 
     /**
@@ -74,7 +68,7 @@ final class RegionReport {
                 nodes.add(
                         node.name().equals(leader) ? 0 : nodes.size(),
                         new Shard.Node(
-                                idOf(config.cluster() + "/" + node),
+                                Shard.idOf(config.cluster() + "/" + node),
                                 address.get().host(),
                                 address.get().port(),
                                 member.peer().port(),
@@ -87,15 +81,5 @@ final class RegionReport {
     /** The address that the client connected to. A closed connection has none, but then nobody reads the reply. */
     private HostPort reachedAt(Session.Caller caller) {
         return caller.localAddress().isEmpty() ? config.listen().resp() : HostPort.parse(caller.localAddress());
-    }
-
-    /** The id of a node or shard, derived from its name so that all nodes agree. Redis stores random ids instead. */
-    private static String idOf(String name) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest).substring(0, ID_DIGITS);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
     }
 }

@@ -30,6 +30,7 @@ import io.meridian.engine.command.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The commands that cluster-mode clients use. They report one shard that owns all slots and consists of this region's
@@ -71,9 +72,23 @@ public final class ClusterCommands {
     private ClusterCommands() {}
 
     private static Exchange shardReply(Function<Shard, Reply> answer) {
-        return session -> autoDetectsCluster(session.client())
-                ? DISABLED
-                : answer.apply(session.host().shard(session));
+        return new ShardReport(answer);
+    }
+
+    /** A parsed command that describes the shard. An edge node answers it with a shard of its own. */
+    public record ShardReport(Function<Shard, Reply> answer) implements Exchange {
+        @Override
+        public Reply with(Session session) {
+            return forClient(
+                    session.client().library(),
+                    session.client().name(),
+                    () -> session.host().shard(session));
+        }
+
+        /** The reply for a client with this library name and connection name. */
+        public Reply forClient(String library, String name, Supplier<Shard> shard) {
+            return autoDetectsCluster(library, name) ? DISABLED : answer.apply(shard.get());
+        }
     }
 
     /**
@@ -81,10 +96,8 @@ public final class ClusterCommands {
      * StackExchange.Redis and RedisInsight do. Switching would cost it cross-slot commands and numbered databases.
      * Through a tunnel it would also lose the connection, because the reported addresses are behind the tunnel.
      */
-    private static boolean autoDetectsCluster(Session.Client client) {
-        return client.library().contains("SE.Redis")
-                || client.name().contains("SE.Redis")
-                || client.name().startsWith("redisinsight");
+    private static boolean autoDetectsCluster(String library, String name) {
+        return library.contains("SE.Redis") || name.contains("SE.Redis") || name.startsWith("redisinsight");
     }
 
     private static Reply slots(Shard shard) {

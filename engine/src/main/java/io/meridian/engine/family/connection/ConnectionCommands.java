@@ -179,20 +179,21 @@ public final class ConnectionCommands {
             if (protocol != 0) {
                 session.client().protocol(protocol);
             }
-            return greeting(session);
+            return greeting(session.client().protocol(), session.client().id());
         };
     }
 
-    private static Reply greeting(Session session) {
+    /** The reply to HELLO. */
+    public static Reply greeting(int protocol, long clientId) {
         return new Reply.Pairs(List.of(
                 Reply.Bulk.of("server"),
                 Reply.Bulk.of("redis"),
                 Reply.Bulk.of("version"),
                 Reply.Bulk.of(RedisVersion.COMPATIBLE),
                 Reply.Bulk.of("proto"),
-                Reply.Int.of(session.client().protocol()),
+                Reply.Int.of(protocol),
                 Reply.Bulk.of("id"),
-                Reply.Int.of(session.client().id()),
+                Reply.Int.of(clientId),
                 Reply.Bulk.of("mode"),
                 Reply.Bulk.of("standalone"),
                 // Every node accepts writes and forwards them, so no node is a replica from a client's point of view.
