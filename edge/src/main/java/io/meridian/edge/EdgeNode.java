@@ -7,6 +7,7 @@ import io.meridian.edge.common.EdgeGauge;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.common.Frontend;
 import io.meridian.edge.origin.Origins;
+import io.meridian.edge.resp.EdgeRespFrontend;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
@@ -82,7 +83,7 @@ public final class EdgeNode implements AutoCloseable {
         EdgeCache cache = new EdgeCache(origins, settings, counters, ports.loops());
         closing.push(cache::close);
 
-        // The RESP frontend: serveResp(new ..(..));
+        serveResp(new EdgeRespFrontend(settings, AllCommands.TABLE, origins, cache, counters));
 
         // The REST frontend: serveRest(new ..(..));
     }

@@ -57,7 +57,9 @@ final class LevelRules {
             return null;
         }
         long ageMillis = source == Source.MISS ? 0 : stalenessMillis;
-        return new Served(read.reply(), source, ageMillis, stalenessMillis, level, next, read.region(), read.node());
+        Position reached = watermark.position().covers(read.covered()) ? watermark.position() : read.covered();
+        return new Served(
+                read.reply(), source, ageMillis, stalenessMillis, level, next, reached, read.region(), read.node());
     }
 
     /** One of the three positions that covers the first two. The session's comes last, because a client wrote it. */

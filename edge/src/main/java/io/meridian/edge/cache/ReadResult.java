@@ -32,6 +32,7 @@ public sealed interface ReadResult {
      * @param ageMillis the time since an origin read or last confirmed the reply, as in HTTP's {@code Age}
      * @param stalenessMillis an upper bound on the age of its state; {@link Long#MAX_VALUE} if unknown
      * @param position the session's new position, which covers the request's
+     * @param reached a position that the reply is known to be as new as
      * @param node the node whose replica was read, and {@code region} its region
      */
     record Served(
@@ -41,9 +42,15 @@ public sealed interface ReadResult {
             long stalenessMillis,
             Consistency level,
             Position position,
+            Position reached,
             String region,
             String node)
-            implements ReadResult {}
+            implements ReadResult {
+        /** Whether the reply may also be given to a session that has advanced to this position since the request. */
+        public boolean suits(Position session) {
+            return position.covers(session) && (level.isEventual() || reached.covers(session));
+        }
+    }
 
     /** The request must be passed through to an origin, which also words any error. */
     enum Bypass implements ReadResult {

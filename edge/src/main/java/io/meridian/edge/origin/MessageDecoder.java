@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the RESP3 types that an origin sends on a link or to a probe, from input that is split anywhere. It skips
- * strings that exceed a message's limit instead of buffering them. Not thread-safe.
+ * Decodes the RESP3 types in the messages that the edge reads itself, from input that is split anywhere. A map becomes
+ * a flat array. Strings that exceed a message's limit are skipped instead of buffered. Not thread-safe.
  */
 public final class MessageDecoder {
     /** The limit for the strings of one message: a reply of 1 MiB, and what describes it. */
@@ -25,8 +25,8 @@ public final class MessageDecoder {
 
     private static final int ITEMS_MAX = 16_384;
     private static final int DEPTH_MAX = 4;
-    /** Only an error is longer, and its start says enough. */
-    private static final int LINE_CHARS_MAX = 128;
+    /** A longer error is truncated. */
+    private static final int LINE_CHARS_MAX = 256;
 
     private static final int LINE_END_BYTES = 2;
 
@@ -87,6 +87,7 @@ public final class MessageDecoder {
             case '_' -> add(Reply.NIL);
             case '$' -> beginString(number());
             case '*' -> beginArray(false, number());
+            case '%' -> beginArray(false, 2 * number());
             case '>' -> beginArray(true, number());
             default -> throw new CorruptBytesException("an origin's message has an unexpected type");
         }
