@@ -243,7 +243,7 @@
       </resource>
     </resources>
     <!-- Builds the distribution in target/meridian: lib has all jars, native has this platform's libraries
-         extracted from them, bin has the launcher, licenses has the notices of the console's and Kafka's libraries,
+         extracted from them, bin has the launcher, licenses has the notices of the bundled libraries,
          and the file "built" has the start time of the build. The file "no-console" says why the console was left out,
          if it was. -->
     <plugins>
@@ -350,6 +350,7 @@
                   <mapper type="flatten"/>
                 </unzip>
                 <copy file="${project.basedir}/src/main/licenses/kafka.txt" todir="${project.build.directory}/meridian/licenses"/>
+                <copy file="${project.basedir}/src/main/licenses/libraries.txt" todir="${project.build.directory}/meridian/licenses"/>
                 <unzip dest="${project.build.directory}/meridian/licenses">
                   <fileset dir="${project.build.directory}/meridian/lib" includes="meridian-console-*.jar"/>
                   <patternset includes="io/meridian/console/site/licenses.txt"/>
