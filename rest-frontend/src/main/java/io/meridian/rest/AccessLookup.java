@@ -3,13 +3,11 @@ package io.meridian.rest;
 
 import io.meridian.engine.Bytes;
 import io.meridian.http.Authorization;
-import io.meridian.http.RequestTarget;
 import io.meridian.rest.parse.RequestParser;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.common.Access;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Authenticates the requests of one connection by their tokens. Confined to the event loop. */
@@ -25,7 +23,7 @@ final class AccessLookup {
 
     /** Returns the access that the request's token grants. Empty if the token is missing or invalid. */
     Optional<Access> access(HttpRequest request) {
-        return access(token(request));
+        return access(RequestParser.tokenOf(request));
     }
 
     Optional<Access> access(String token) {
@@ -68,24 +66,6 @@ final class AccessLookup {
     }
 
     static boolean hasToken(HttpRequest request) {
-        return !token(request).isEmpty();
-    }
-
-    /** Extracts a request's token. The query takes precedence over the header, and the header may omit "Bearer". */
-    private static String token(HttpRequest request) {
-        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-        String query = RequestTarget.query(request.uri());
-        if (query.contains(RequestParser.TOKEN_PARAMETER)) {
-            Optional<byte[]> found = RequestParser.token(query);
-            if (found.isPresent()) {
-                return new String(found.get(), StandardCharsets.UTF_8);
-            }
-        }
-        if (authorization == null) {
-            return "";
-        }
-        return authorization.regionMatches(true, 0, "Bearer ", 0, 7)
-                ? authorization.substring(7).strip()
-                : authorization.strip();
+        return !RequestParser.tokenOf(request).isEmpty();
     }
 }

@@ -11,6 +11,7 @@ import io.meridian.rest.dialect.ReplyEncoder;
 import io.meridian.rest.dialect.Translation;
 import io.meridian.rest.events.EventFeed;
 import io.meridian.rest.events.EventStream;
+import io.meridian.rest.message.EdgeHeaders;
 import io.meridian.rest.message.IdempotencyKey;
 import io.meridian.rest.message.ResponseEncoder;
 import io.meridian.rest.message.RestErrors;
@@ -490,7 +491,14 @@ final class CommandExchange implements Exchange {
         if (state != State.FINISHED) {
             state = State.FINISHED;
             connection.wire().setBlocked(false);
-            connection.respondWhenReady(response, request);
+            boolean tellsEdge = wrote && connection.origins().isTunnel();
+            connection.respondWhenReady(tellsEdge ? () -> markedAsWrite(response.get()) : response, request);
         }
+    }
+
+    /** An edge knows the keys of a write, but neither whose they are nor whether the write was allowed. */
+    private RestResponse markedAsWrite(RestResponse response) {
+        String database = Integer.toString(Objects.requireNonNull(access).databaseId());
+        return response.withHeaders(Map.of(EdgeHeaders.WROTE.toString(), database));
     }
 }

@@ -13,13 +13,13 @@ import io.meridian.http.Routes;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestFormat;
-import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.rest.signature.BodyDigest;
 import io.meridian.rest.signature.SignatureVerifier;
 import io.meridian.rest.transport.BodyBudget;
+import io.meridian.rest.transport.RequestRefusals;
 import io.meridian.rest.transport.ResponseWire;
 import io.meridian.rest.transport.StrictRequestDecoder;
 import io.meridian.rest.transport.Timeouts;
@@ -28,17 +28,12 @@ import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.RouterErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -141,12 +136,12 @@ final class RequestAssembler {
             return;
         }
         if (message instanceof StrictRequestDecoder.Refused refused) {
-            refuse(refused.status(), refused.line());
+            refuse(refused);
             return;
         }
         HttpObject part = (HttpObject) message;
         if (part.decoderResult().isFailure()) {
-            refuseMalformed(part.decoderResult().cause());
+            refuse(RequestRefusals.ofMalformed(part.decoderResult().cause(), server.limits()));
             return;
         }
         if (part instanceof HttpRequest request) {
@@ -154,19 +149,6 @@ final class RequestAssembler {
         }
         if (part instanceof HttpContent content && head != null) {
             readContent(content);
-        }
-    }
-
-    private void refuseMalformed(Throwable cause) {
-        RestLimits limits = server.limits();
-        if (cause instanceof TooLongHttpLineException) {
-            refuse(HttpResponseStatus.REQUEST_URI_TOO_LONG, RestErrors.lineTooLong(RestLimits.LINE_BYTES_MAX));
-        } else if (cause instanceof TooLongHttpHeaderException) {
-            refuse(
-                    HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
-                    RestErrors.headerTooLarge(limits.headerBytesMax()));
-        } else {
-            refuse(HttpResponseStatus.BAD_REQUEST, StrictRequestDecoder.MALFORMED);
         }
     }
 
@@ -264,8 +246,8 @@ final class RequestAssembler {
 
     /** Applies the result of authentication, and the checks of every head. Returns false if it was refused. */
     private boolean acceptHead(HttpRequest request, @Nullable RestException refusal) {
-        if (!hasSupportedFraming(request.headers())) {
-            refuse(HttpResponseStatus.BAD_REQUEST, "ERR malformed HTTP request: unsupported Transfer-Encoding");
+        if (!RequestRefusals.hasSupportedFraming(request.headers())) {
+            refuse(RequestRefusals.UNSUPPORTED_FRAMING);
         } else if (refusal != null) {
             refuse(refusal.status(), refusal.line());
         } else if (!buffersBody && connection.isQueueFull()) {
@@ -369,18 +351,6 @@ final class RequestAssembler {
         budget.adjust(delta);
     }
 
-    /**
-     * Whether the transfer coding is absent or "chunked", the only one that every recipient must support (RFC 9112
-     * §6.1).
-     */
-    private static boolean hasSupportedFraming(HttpHeaders headers) {
-        if (!headers.contains(HttpHeaderNames.TRANSFER_ENCODING)) {
-            return true;
-        }
-        List<String> codings = headers.getAll(HttpHeaderNames.TRANSFER_ENCODING);
-        return codings.size() == 1 && codings.getFirst().strip().equalsIgnoreCase("chunked");
-    }
-
     private void readContent(HttpContent content) {
         ByteBuf bytes = content.content();
         int count = buffersBody ? bytes.readableBytes() : 0;
@@ -439,6 +409,10 @@ final class RequestAssembler {
 
     private void refuseLargeBody(long length) {
         refuse(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, RestErrors.requestTooLarge(bodyBytesMax, length));
+    }
+
+    private void refuse(StrictRequestDecoder.Refused refused) {
+        refuse(refused.status(), refused.line());
     }
 
     /** Queues an error response behind the earlier requests, and ignores all further input. */

@@ -3,6 +3,7 @@ package io.meridian.rest;
 
 import io.meridian.engine.CommandException;
 import io.meridian.metadata.Consistency;
+import io.meridian.rest.message.EdgeHeaders;
 import io.meridian.rest.message.ResponseEncoder;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
@@ -22,7 +23,7 @@ import java.util.Optional;
  * methods are static, so that a request allocates no object for them.
  */
 final class RequestSettings {
-    static final AsciiString CONSISTENCY = AsciiString.cached("meridian-consistency");
+    static final AsciiString CONSISTENCY = AsciiString.cached(ResponseEncoder.CONSISTENCY);
 
     /** The path is not audited, because it contains keys and values. */
     private static final String AUDITED_AS = "HTTP request";
@@ -120,6 +121,9 @@ final class RequestSettings {
             session.consistencyControl().level(Consistency.SESSION);
         } else {
             session.consistencyControl().level(access.level().orElse(access.restLevel()));
+        }
+        if (connection.origins().isTunnel()) {
+            request.headers().getAll(EdgeHeaders.SESSION).forEach(session.consistencyControl()::claim);
         }
         if (token != null) {
             session.consistencyControl().claim(token);

@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class ResponseEncoder {
     public static final AsciiString SYNC_TOKEN = AsciiString.cached("upstash-sync-token");
     public static final String SERVED_BY = "meridian-served-by";
+    public static final String CONSISTENCY = "meridian-consistency";
+    public static final String STALENESS = "meridian-staleness-ms";
 
     private static final byte[] CONTINUE = ascii("HTTP/1.1 100 Continue\r\n\r\n");
     private static final String EXPOSED =
-            "upstash-sync-token, meridian-served-by, meridian-consistency, meridian-staleness-ms, meridian-nonce";
+            "upstash-sync-token, meridian-served-by, meridian-consistency, meridian-staleness-ms, meridian-nonce,"
+                    + " age, meridian-cache";
     private static final String ALLOWED = "authorization, content-type, upstash-encoding, upstash-sync-token,"
             + " upstash-response-format, upstash-telemetry-runtime, upstash-telemetry-sdk, upstash-telemetry-platform,"
             + " upstash-telemetry-retry, meridian-consistency, idempotency-key, last-event-id, cache-control, pragma,"
@@ -183,9 +186,9 @@ public final class ResponseEncoder {
             return;
         }
         head.put(SERVED_BY, read.region(), read.node());
-        head.put("meridian-consistency", read.level());
+        head.put(CONSISTENCY, read.level());
         if (read.stalenessMillis() != Long.MAX_VALUE) {
-            head.put("meridian-staleness-ms", Long.toString(read.stalenessMillis()));
+            head.put(STALENESS, Long.toString(read.stalenessMillis()));
         }
     }
 

@@ -8,9 +8,12 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.http.RequestTarget;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestLimits;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the commands in a request's path, body and query. Thread-safe. */
 public final class RequestParser {
-    public static final String TOKEN_PARAMETER = "_token=";
+    private static final String TOKEN_PARAMETER = "_token=";
     private static final Pattern SOURCE = Pattern.compile("\\[Source: [^;\\]]*; ");
     private static final String JSON_WHITESPACE = " \t\r\n";
     private static final byte[] BOM = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
@@ -99,6 +102,24 @@ public final class RequestParser {
     /** Receives a query's parameters in order. The value is null for a parameter without an equals sign. */
     interface ParameterVisitor {
         void parameter(byte[] name, byte @Nullable [] value);
+    }
+
+    /** Extracts a request's token. The query takes precedence over the header, and the header may omit "Bearer". */
+    public static String tokenOf(HttpRequest request) {
+        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+        String query = RequestTarget.query(request.uri());
+        if (query.contains(TOKEN_PARAMETER)) {
+            Optional<byte[]> found = token(query);
+            if (found.isPresent()) {
+                return new String(found.get(), StandardCharsets.UTF_8);
+            }
+        }
+        if (authorization == null) {
+            return "";
+        }
+        return authorization.regionMatches(true, 0, "Bearer ", 0, 7)
+                ? authorization.substring(7).strip()
+                : authorization.strip();
     }
 
     /** The value of the first "_token" parameter, if any. A malformed query yields an empty token. */

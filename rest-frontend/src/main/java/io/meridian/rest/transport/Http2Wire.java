@@ -94,8 +94,12 @@ final class Http2Wire implements ResponseWire {
     public ChannelFuture writeChunk(ChannelHandlerContext ctx, ByteBuf bytes, boolean isLast) {
         int size = bytes.readableBytes();
         streams.addUnsent(size);
-        return ctx.writeAndFlush(new DefaultHttp2DataFrame(bytes, isLast))
+        ChannelFuture chunk = ctx.writeAndFlush(new DefaultHttp2DataFrame(bytes, isLast))
                 .addListener(written -> streams.removeUnsent(size, written.isSuccess()));
+        if (isLast) {
+            last = chunk;
+        }
+        return chunk;
     }
 
     @Override
