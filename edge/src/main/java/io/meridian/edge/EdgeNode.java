@@ -4,10 +4,12 @@ package io.meridian.edge;
 import io.meridian.edge.cache.EdgeCache;
 import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeGauge;
+import io.meridian.edge.common.EdgeHealth;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.common.Frontend;
 import io.meridian.edge.origin.Origins;
 import io.meridian.edge.resp.EdgeRespFrontend;
+import io.meridian.edge.rest.EdgeRestFrontend;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
@@ -44,6 +46,7 @@ public final class EdgeNode implements AutoCloseable {
     private final EdgeSettings settings;
     private final Ports ports;
     private final EdgeCounters counters = new EdgeCounters();
+    private final EdgeHealth health = new EdgeHealth(counters);
     private final Origins origins;
     private final Map<ClientPort, Frontend> frontends = new LinkedHashMap<>();
     /** Closes the parts, the last one started first. */
@@ -85,16 +88,23 @@ public final class EdgeNode implements AutoCloseable {
 
         serveResp(new EdgeRespFrontend(settings, AllCommands.TABLE, origins, cache, counters));
 
-        // The REST frontend: serveRest(new ..(..));
+        serveRest(new EdgeRestFrontend(
+                settings,
+                AllCommands.TABLE,
+                origins,
+                cache,
+                counters,
+                ports.rest().clients().proxies(),
+                health));
     }
 
-    void serveResp(Frontend frontend) throws BindException {
+    private void serveResp(Frontend frontend) throws BindException {
         // A client such as "printf ... | nc" half-closes before it has read the replies.
         respPort = serve(frontend, ports.resp(), sockets().childOption(ChannelOption.ALLOW_HALF_CLOSURE, true));
         counters.observe(EdgeGauge.RESP_CONNECTIONS, respPort::connections);
     }
 
-    void serveRest(Frontend frontend) throws BindException {
+    private void serveRest(Frontend frontend) throws BindException {
         restPort = serve(frontend, ports.rest(), sockets());
         counters.observe(EdgeGauge.REST_CONNECTIONS, restPort::connections);
     }
@@ -130,6 +140,10 @@ public final class EdgeNode implements AutoCloseable {
         return counters;
     }
 
+    public EdgeHealth health() {
+        return health;
+    }
+
     public Origins origins() {
         return origins;
     }
@@ -137,6 +151,7 @@ public final class EdgeNode implements AutoCloseable {
     /** Stops accepting clients, lets the requests in flight finish for a few seconds, and closes everything. */
     @Override
     public synchronized void close() {
+        health.markStopping();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS);
         frontends.forEach((port, frontend) -> port.stopReading(frontend::drain));
         for (ClientPort port : frontends.keySet()) {

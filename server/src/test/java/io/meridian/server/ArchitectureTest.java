@@ -86,7 +86,7 @@ final class ArchitectureTest {
             graphql.schema graphql.document graphql.response graphql
 
             edge.common edge.origin
-            edge.link edge.cache edge.resp
+            edge.link edge.cache edge.resp edge.rest
             edge
 
             queue.destination

@@ -29,22 +29,18 @@ final class EdgeAdmin implements AutoCloseable {
 
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
-    private final EdgeNode node;
     private final Meters meters;
     private final HttpListener listener;
-    private volatile boolean isStopping;
 
     /** @throws IOException if the address cannot be bound; the message names it */
     EdgeAdmin(HostPort address, EdgeSettings settings, EdgeNode node, Optional<Certificates> certificates)
             throws IOException {
-        this.node = node;
         this.meters = meters(settings, node, certificates);
         Routes routes = Routes.of(
                 Route.anonymous(
-                        Route.GET,
-                        "/livez",
-                        _ -> Response.text(HttpResponseStatus.OK, "ok\n").now()),
-                Route.anonymous(Route.GET, "/readyz", _ -> readiness().now()),
+                        Route.GET, "/livez", _ -> node.health().liveness().now()),
+                Route.anonymous(
+                        Route.GET, "/readyz", _ -> node.health().readiness().now()),
                 Route.anonymous(
                         Route.GET,
                         "/metrics",
@@ -98,23 +94,8 @@ final class EdgeAdmin implements AutoCloseable {
         return meters;
     }
 
-    /** An edge stays ready during an outage, or its load balancer would keep clients from the stale entries. */
-    private Response readiness() {
-        if (isStopping) {
-            return Response.text(HttpResponseStatus.SERVICE_UNAVAILABLE, "the edge is stopping\n");
-        }
-        return node.counters().total(EdgeEvent.ORIGIN_CHANGE) > 0
-                ? Response.text(HttpResponseStatus.OK, "ok\n")
-                : Response.text(HttpResponseStatus.SERVICE_UNAVAILABLE, "no origin has been usable yet\n");
-    }
-
     InetSocketAddress address() {
         return listener.address();
-    }
-
-    /** Makes the readiness probe fail. */
-    void markStopping() {
-        isStopping = true;
     }
 
     @Override

@@ -133,7 +133,6 @@ public final class EdgeServer implements AutoCloseable {
     /** Lets the requests in flight finish for a few seconds, and stops. */
     @Override
     public void close() {
-        admin.markStopping();
         node.close();
         admin.close();
         reloading.close();
