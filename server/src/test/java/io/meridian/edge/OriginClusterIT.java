@@ -165,6 +165,25 @@ class OriginClusterIT {
     }
 
     @Test
+    void onlyTheFirstReadOfAValueTooLargeForAFillRunsTwice() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1), folder);
+                EdgeFixture edge = EdgeFixture.start(cluster.resp("us-1"));
+                Client direct = cluster.client("us-1");
+                Client client = edge.client(TOKEN)) {
+            int length = 5 << 20;
+            direct.run("SETRANGE large " + (length - 1) + " x");
+            long before = cluster.node("us-1").router().traffic(0).readCommands();
+
+            for (int i = 0; i < 4; i++) {
+                assertThat(client.run("GET large").length()).isEqualTo(length);
+            }
+
+            assertThat(cluster.node("us-1").router().traffic(0).readCommands() - before)
+                    .isBetween(4L, 5L);
+        }
+    }
+
+    @Test
     void aLinkEndsWithItsToken() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).with(Tenants.TOKEN_KEY), folder)) {
             Tenants tenants = new Tenants(cluster);

@@ -104,7 +104,9 @@ final class LinkConnection extends SimpleChannelInboundHandler<ByteBuf> {
     void read(int number, Args line, Link.ReadListener listener) {
         long sentAtMillis = clockMillis.getAsLong();
         send(EdgeRequests.read(number, line), reply -> {
-            if (!(reply instanceof Reply.Array array)) {
+            if (reply.equals(Fill.TOO_LARGE)) {
+                listener.tooLarge();
+            } else if (!(reply instanceof Reply.Array array)) {
                 listener.refused();
             } else if (array.items().contains(MessageDecoder.SKIPPED)) {
                 listener.tooLarge();

@@ -90,7 +90,7 @@ final class LinkReads {
         long bytesMax = Math.min(FILL_BYTES_MAX, parts.quota().replyBytesMax());
         long replyBytes = ReplySize.onWire(result.reply(), bytesMax);
         if (replyBytes > bytesMax) {
-            return notCacheable("the reply is too large");
+            return Fill.TOO_LARGE;
         }
         hasFilled = true;
         parts.quota().traffic().servedByEdge(0, requestBytes, replyBytes);

@@ -23,6 +23,9 @@ import java.util.List;
  */
 public record Fill(
         Reply reply, long ttlMillis, String covered, String token, long stalenessMillis, String region, String node) {
+    /** The error in place of a fill that would be too large. Asking again would only read the value again. */
+    public static final Reply.Failure TOO_LARGE = new Reply.Failure("ERR not cacheable: the reply is too large");
+
     /** Throws CorruptBytesException for any other reply. The strings of the result are slices of the argument's. */
     public static Fill of(Reply message) {
         Fields fields = new Fields(message);
