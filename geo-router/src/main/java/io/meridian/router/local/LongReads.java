@@ -48,6 +48,7 @@ public final class LongReads {
     private static final long CHECK_MILLIS = 10;
 
     private static final long IDLE_SECONDS = 10;
+    private static final String NO_GROUP = "";
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
@@ -67,7 +68,7 @@ public final class LongReads {
 
     private record Account(String group, int database) {}
 
-    private record Queued(int database, Runnable query, long sinceNanos) {}
+    private record Queued(int database, boolean isCharged, Runnable query, long sinceNanos) {}
 
     public LongReads() {
         this(Environment.SYSTEM);
@@ -95,10 +96,13 @@ public final class LongReads {
         });
     }
 
-    /** Computes something for a database that needs no replica; fails with BUSY if too much of that is queued. */
+    /**
+     * Computes something for a database that needs no replica; fails with BUSY if too much of that is queued. No budget
+     * is charged for it, so it gets a single thread.
+     */
     public <T> CompletableFuture<T> supply(int database, Supplier<T> work) {
         try {
-            return CompletableFuture.supplyAsync(work, task -> add("", database, task));
+            return CompletableFuture.supplyAsync(work, task -> add(NO_GROUP, database, task));
         } catch (RejectedExecutionException full) {
             throw new CommandException(FailureKind.BUSY.failure(full.getMessage() + "; the command was not run"));
         }
@@ -109,7 +113,7 @@ public final class LongReads {
         if (queries.size() >= WAITING_MAX + THREADS - running.size()) {
             throw new RejectedExecutionException("too many long queries are queued");
         }
-        queries.add(new Queued(database, query, environment.nanos()));
+        queries.add(new Queued(database, !group.equals(NO_GROUP), query, environment.nanos()));
         notifyAll();
         if (workers < THREADS) {
             threads.execute(this::work);
@@ -140,8 +144,9 @@ public final class LongReads {
     }
 
     private boolean isDue(Queued queued) {
+        boolean hasOneThread = !queued.isCharged || budgets.isBusy(queued.database);
         return budgets.waitNanos(queued.database) == 0
-                ? !(budgets.isBusy(queued.database) && running.contains(queued.database))
+                ? !(hasOneThread && running.contains(queued.database))
                 : isOverdue(queued.database, queued.sinceNanos);
     }
 

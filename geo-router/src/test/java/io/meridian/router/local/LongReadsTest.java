@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class LongReadsTest {
+    @Test
+    void unchargedWorkOfOneDatabaseLeavesAThreadForItsNeighbours() throws Exception {
+        LongReads longReads = new LongReads();
+        CompletableFuture<Integer> release = new CompletableFuture<>();
+        CompletableFuture<Integer> first = longReads.supply(1, release::join);
+        CompletableFuture<Integer> second = longReads.supply(1, release::join);
+        try {
+            // The second call is behind both of the other database's in the round-robin order.
+            assertThat(longReads.supply(2, () -> 2).get(10, TimeUnit.SECONDS)).isEqualTo(2);
+            assertThat(longReads.supply(2, () -> 2).get(10, TimeUnit.SECONDS)).isEqualTo(2);
+        } finally {
+            release.complete(1);
+        }
+
+        assertThat(first.get(10, TimeUnit.SECONDS) + second.get(10, TimeUnit.SECONDS))
+                .isEqualTo(2);
+    }
+}
