@@ -71,6 +71,22 @@ class EdgeRespFaultsIT {
     }
 
     @Test
+    void aConnectionReturnsToThePreferredOriginOnlyAfterItsTransaction() {
+        loseFirstOrigin();
+        try (Client client = edge.client(TOKEN)) {
+            String id = client.run("CLIENT ID");
+            client.pipeline(List.of("MULTI", "INCR returned"));
+
+            edge.link(0).heal();
+            edge.awaitOrigin(0);
+
+            assertThat(client.run("EXEC")).isEqualTo("[1]");
+            Await.until("it has moved", () -> !client.run("CLIENT ID").equals(id));
+            assertThat(client.run("GET returned")).isEqualTo("1");
+        }
+    }
+
+    @Test
     void aWriteInFlightGetsUnknownAndIsNotSentAgain() throws IOException {
         try (RawResp client = RawResp.connect(edge.resp());
                 Client direct = CLUSTER.get().client("us-1")) {

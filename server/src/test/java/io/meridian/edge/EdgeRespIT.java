@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -85,6 +86,7 @@ class EdgeRespIT {
     }
 
     @Test
+    @Tag("long")
     void aReadInAPipelineSeesTheWritesBeforeItAndNoneAfterIt() {
         List<String> lines = new ArrayList<>();
         List<String> expected = new ArrayList<>();
@@ -125,6 +127,35 @@ class EdgeRespIT {
     }
 
     @Test
+    @Tag("long")
+    void pipelinedHitsAndMissesNeverGoBackInTime() throws Exception {
+        List<String> reads =
+                IntStream.range(0, 40).mapToObj(i -> "GET clock:" + i % 8).toList();
+        try (Client client = edge.client(TOKEN);
+                Client direct = CLUSTER.get().client(NODE)) {
+            direct.run(setClocks(0));
+            client.run("MERIDIAN SYNC " + direct.run("MERIDIAN TOKEN"));
+            var writing = CompletableFuture.runAsync(
+                    () -> IntStream.rangeClosed(1, 300).forEach(time -> direct.run(setClocks(time))),
+                    Thread::startVirtualThread);
+            List<Integer> seen = new ArrayList<>();
+            do {
+                client.pipeline(reads).forEach(time -> seen.add(Integer.valueOf(time)));
+                assertThat(client.pipeline(List.of("GET absent:at:" + seen.size(), "PING")))
+                        .endsWith("PONG");
+            } while (!writing.isDone());
+            writing.get();
+
+            assertThat(seen).isSorted();
+        }
+    }
+
+    private static String setClocks(int time) {
+        return IntStream.range(0, 8).mapToObj(i -> " clock:" + i + " " + time).reduce("MSET", String::concat);
+    }
+
+    @Test
+    @Tag("long")
     void aTokenCarriesASessionToAndFromTheEdge() {
         try (Client client = edge.client(TOKEN);
                 Client direct = CLUSTER.get().client(NODE)) {
@@ -152,6 +183,7 @@ class EdgeRespIT {
     }
 
     @Test
+    @Tag("long")
     void clusterRepliesNameOnlyTheEdge() {
         try (Client client = edge.client(TOKEN)) {
             String id = client.run("CLUSTER MYID");

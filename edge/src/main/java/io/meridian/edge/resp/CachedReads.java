@@ -45,6 +45,10 @@ final class CachedReads {
         this.state = client.state();
     }
 
+    int size() {
+        return reads.size();
+    }
+
     boolean isEmpty() {
         return reads.isEmpty();
     }

@@ -52,6 +52,7 @@ final class OriginConnection extends ByteToMessageDecoder {
     private final Output output;
     private final ReplyRelay relay;
     private final Consumer<OriginConnection> onClosed;
+    private final boolean wasPreferred;
     private boolean isReady;
     private Reply.@Nullable Failure refusal;
     private boolean isFollowed = true;
@@ -78,6 +79,7 @@ final class OriginConnection extends ByteToMessageDecoder {
         this.output = new Output(channel, client.loop());
         this.relay = new ReplyRelay(services, client);
         this.onClosed = onClosed;
+        this.wasPreferred = services.origins().isPreferred(channel);
     }
 
     /** Restores the client's state on the new channel. */
@@ -282,8 +284,12 @@ final class OriginConnection extends ByteToMessageDecoder {
         return relay.mayBeBlocked();
     }
 
-    boolean isPreferred() {
-        return services.origins().isPreferred(channel);
+    /**
+     * Whether the edge has come to prefer another origin. That is never so for a connection that the preferred origin
+     * refused, because its replacement might be refused too, without end.
+     */
+    boolean isSuperseded() {
+        return wasPreferred && !services.origins().isPreferred(channel);
     }
 
     // ---------------------------------------------------------------- the channel

@@ -140,9 +140,10 @@ final class ProxySession {
     /** Passes a command through, or answers it if no origin can be reached. Returns false if it has to wait. */
     private boolean pass(@Nullable Command command, Args line, boolean isBarrier) {
         Kind kind = Kind.of(command);
-        if (origin != null && origin.isReady() && origin.isReplaceable() && !origin.isPreferred()) {
+        if (origin != null && origin.isReady() && origin.isReplaceable() && origin.isSuperseded()) {
             origin.close();
             origin = null;
+            attempts = 0;
             isConfirmed = true;
         }
         if (origin == null && kind == Kind.QUIT) {
@@ -210,7 +211,12 @@ final class ProxySession {
 
     /** Sends what the commands offered so far have produced. */
     void flush() {
+        int waitingReads = reads.size();
         advance();
+        if (reads.size() < waitingReads) {
+            // A command may be waiting for these reads, and no other event need follow.
+            client.resume();
+        }
         if (origin != null) {
             if (isEnding && (origin.mayBeBlocked() || !origin.isFollowed())) {
                 origin.shutdownOutput();
