@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from "node:events";
+import { connect } from "node:net";
 import type { Page } from "@playwright/test";
 import { canKillNodes, killNode, startNode } from "./demo";
 import { api, expect, HTML, open, OPERATOR_TOKEN, screenshots, test } from "./fixtures";
@@ -28,6 +30,19 @@ test("the overview shows a group's replicas, and keeps them while the node is ou
   await expect(page.getByRole("alert")).toContainText("us-east-1, which serves this page, does not respond");
   await expect(page.getByText(/^\d+ s old$/)).toBeVisible();
   await expect(picture(page)).toHaveAccessibleName(/Its leader is eu-west-\d/);
+});
+
+test("the overview lists an edge node, and its name stays text @long", async ({ page, database }) => {
+  const name = `<b>${database.name}</b>`;
+  const socket = connect(database.record.port, database.record.endpoint);
+  socket.end(`MERIDIAN EDGE HELLO 1 ${name} <i>0.3</i> connections 12 hits 9000 misses 1000 cache-bytes 2097152\r\n`);
+  expect(String(await once(socket, "data"))).toContain("ready");
+
+  await open(page, "/cluster", OPERATOR_TOKEN);
+  await expect(rowOf(page, name)).toContainText(/127\.0\.0\.1.*us-east-\d.*90\.0 %.*<i>0\.3<\/i>/);
+  await rowOf(page, name).scrollIntoViewIfNeeded();
+  await screenshots(page, "cluster-edges");
+  await expect(rowOf(page, name)).toContainText("Silent for");
 });
 
 test("the audit logs show an account's change as text @long", async ({ page, database }) => {

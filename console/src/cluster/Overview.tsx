@@ -6,6 +6,7 @@ import { formatDuration, formatTime } from "../lib/format";
 import { Badge, Card } from "../ui/layout";
 import { messageOf, Notice, QueryView } from "../ui/states";
 import { useAgeMillis } from "./Age";
+import { EdgeTable } from "./EdgeTable";
 import { GroupList } from "./GroupList";
 import type { History } from "./history";
 import { Legend } from "./NodeMark";
@@ -91,6 +92,7 @@ export function Overview({ groupId }: { groupId?: string }): ReactNode {
         </div>
       </div>
       <ReplicaTable history={history} group={group} />
+      <EdgeTable edges={history.status.edges} />
     </div>
   );
 }

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Crown } from "lucide-react";
 import type { ReactNode } from "react";
-import { formatBytes, formatCount } from "../lib/format";
+import { formatBytes } from "../lib/format";
 import { Badge, Card, Table } from "../ui/layout";
 import { Age } from "./Age";
+import { Figure } from "./Figure";
 import type { History, Sighting } from "./history";
 import { formatStaleness } from "./regions";
 import { REPLICA_LOOKS, ROLE_LABELS, StateBadge } from "./states";
 import { replicaOn, type ClusterNode, type Group, type Replica } from "./status";
-
-function Figure(props: { value?: number; format?: (value: number) => string; className?: string }): ReactNode {
-  const { value, format = formatCount, className = "" } = props;
-  return <td className={`number ${className}`}>{value === undefined ? "–" : format(value)}</td>;
-}
 
 function Role({ replica }: { replica?: Replica }): ReactNode {
   if (replica?.role === "leader") {

@@ -21,6 +21,7 @@ function statusOf(leader: string | undefined, silent: string[] = [], version = "
     cluster: "test",
     served_by: "us-2",
     topology_version: 1,
+    edges: [],
     regions: ["us", "eu"].map((name) => ({ name, nodes: nodes.filter((node) => node.name.startsWith(name)) })),
     groups: [
       {

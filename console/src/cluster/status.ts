@@ -7,6 +7,7 @@ export interface ClusterStatus {
   change?: string;
   regions: Region[];
   groups: Group[];
+  edges: Edge[];
 }
 
 export interface Region {
@@ -44,6 +45,23 @@ export interface Replica {
   staleness_millis?: number;
   memory_bytes?: number;
   problem?: string;
+}
+
+/** An edge node. Its name, version and counters are its own claims. */
+export interface Edge {
+  name: string;
+  address: string;
+  version: string;
+  silent_millis: number;
+  origins: string[];
+  uptime_seconds?: number;
+  connections?: number;
+  hits?: number;
+  misses?: number;
+  stale_hits?: number;
+  pass_through?: number;
+  cache_entries?: number;
+  cache_bytes?: number;
 }
 
 export function nodesOf(status: ClusterStatus): ClusterNode[] {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
+import io.meridian.server.testing.Client;
 import static io.meridian.server.testing.ManagementClient.pathOf;
 import static io.meridian.server.testing.ManagementClient.rest;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,6 +78,24 @@ final class ClusterApiIT {
             assertThat(replica.get("lag_entries").asLong()).isNotNegative();
             assertThat(replica.get("staleness_millis").asLong()).isNotNegative();
         });
+    }
+
+    @Test
+    void theStatusMergesTheEdgesThatProbeAnyNode() {
+        try (Client us = cluster.client("us-1");
+                Client eu = cluster.client("eu-1")) {
+            assertThat(us.field("MERIDIAN EDGE HELLO 1 oslo 0.3.0", "protocol")).isEqualTo("1");
+            us.send("MERIDIAN EDGE HELLO 1 lima 0.3.0 hits 7 misses 2 of-a-newer-edge 1");
+            eu.send("MERIDIAN EDGE HELLO 1 lima 0.3.0 hits 7 misses 2");
+        }
+
+        JsonNode edges = viewer.get(STATUS).ok().get("edges");
+
+        assertThat(edges.findValuesAsText("name")).containsExactly("lima", "oslo");
+        assertThat(edges.at("/0/origins")).hasToString("[\"eu-1\",\"us-1\"]");
+        assertThat(edges.at("/0/address").asText()).isEqualTo("127.0.0.1");
+        assertThat(edges.at("/0/hits").asLong()).isEqualTo(7);
+        assertThat(edges.get(1).has("hits")).isFalse();
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.doctor;
 
+import io.meridian.proto.EdgeProbe;
+import io.meridian.router.edge.registry.EdgeRegistry;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -54,6 +56,8 @@ public final class Doctor {
     private volatile @Nullable StoreHealth attached;
     // Null if backups are not configured.
     private volatile @Nullable Supplier<BackupStorage> backupStorage;
+    // Null while the node starts or stops.
+    private volatile @Nullable EdgeRegistry edges;
 
     public Doctor(String self, String version, RecentAudit audit) {
         this.self = self;
@@ -92,6 +96,11 @@ public final class Doctor {
         backupStorage = storage;
     }
 
+    /** Includes the edges that probe this node in its diagnostics, until the node stops serving. */
+    public void reportEdges(EdgeRegistry registry) {
+        edges = registry;
+    }
+
     /** Registers the operations and answers other nodes until the result is closed. */
     public AutoCloseable attach(Store store, Supplier<Topology> topology, OperationRegistry operations) {
         StoreHealth vitals = new StoreHealth(store);
@@ -106,6 +115,7 @@ public final class Doctor {
                 request -> new UpgradeStatus(askAll(vitals, topology.get(), false)).outcome(request));
         return () -> {
             attached = null;
+            edges = null;
             checks.clear();
         };
     }
@@ -190,10 +200,24 @@ public final class Doctor {
                             .setCommittedIndex(status.committedIndex())
                             .setMemoryBytes(replica.memoryBytes())));
         }
+        EdgeRegistry registry = edges;
+        if (registry != null) {
+            registry.entries().forEach(edge -> report.addEdges(probeOf(edge)));
+        }
         return report.setVersion(version)
                 .setLevelKnown(vitals.levels().known())
                 .setLevelAllowed(vitals.levels().allowed())
                 .setDiskHangs(vitals.diskHangs())
+                .build();
+    }
+
+    private static EdgeProbe probeOf(EdgeRegistry.Entry edge) {
+        return EdgeProbe.newBuilder()
+                .setName(edge.hello().name())
+                .setAddress(edge.address())
+                .setVersion(edge.hello().version())
+                .setAgeMillis(edge.ageMillis())
+                .putAllCounters(edge.hello().counters())
                 .build();
     }
 

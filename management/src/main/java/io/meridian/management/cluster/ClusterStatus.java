@@ -24,7 +24,10 @@ record ClusterStatus(
         String change,
 
         List<ClusterRegion> regions,
-        List<ClusterGroup> groups) {
+        List<ClusterGroup> groups,
+
+        @Doc("The edge nodes that have probed a responding node in the last 30 seconds, by name.")
+        List<ClusterEdge> edges) {
 
     record ClusterRegion(String name, List<ClusterNode> nodes) {}
 
@@ -103,7 +106,8 @@ record ClusterStatus(
                                         .map(node -> nodeOf(node, found))
                                         .toList()))
                         .toList(),
-                topology.groups().stream().map(group -> groupOf(group, found)).toList());
+                topology.groups().stream().map(group -> groupOf(group, found)).toList(),
+ ClusterEdge.allOf(found.reports()));
     }
 
     private static ClusterNode nodeOf(NodeAddress node, ClusterDiagnostics found) {

@@ -30,6 +30,7 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
     void addChecks(Serving serving, NodeConfig config, Optional<Certificates> certificates) {
         Store store = serving.store();
         Catalog catalog = serving.router().catalog();
+        doctor.reportEdges(serving.router().edges().registry());
         doctor.check("the disk", () -> MachineChecks.disk(store));
         doctor.check("disk latency", () -> MachineChecks.syncs(store, config.data()));
         doctor.check("lost writes", () -> MachineChecks.setAside(config.data().resolve(NodeDirectory.STORE)));
