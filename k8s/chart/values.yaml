@@ -102,6 +102,35 @@ kafka:
   # every client. If empty, each pod advertises its own DNS name.
   externalAddress: ""
 
+# Runs edge nodes: a Deployment and the Service <fullname>-edge. See docs/edge.md. Of the values outside this section they
+# use those for names, the image, probes, security contexts, the disruption budget, the network policy and metrics.
+edge:
+  enabled: false
+  # Installs the edge nodes alone, without a region and its Secrets.
+  standalone: false
+  # The RESP ports of nodes, in order of preference.
+  #   [rediss://us-east.example.com:6379, rediss://eu-west.example.com:6379]
+  origins: []
+  # A Secret whose key ca.crt signs the origins' certificates. If empty, the JDK's trust store is used.
+  originCaSecret: ""
+  # A Secret with tls.crt and tls.key, with which the edge offers TLS to its clients.
+  tlsSecret: ""
+  replicaCount: 2
+  # Settings from docs/edge.md, such as {cache-size: 1GiB, max-stale: 60s}.
+  config: {}
+  # Allow twice the cache's size, and at least 200Mi more than it.
+  resources:
+    requests: {cpu: 250m, memory: 512Mi}
+    limits: {memory: 512Mi}
+  javaOptions: ""
+  service: {type: ClusterIP, respPort: 6379, restPort: 80, annotations: {}}
+  nodeSelector: {}
+  affinity: {}
+  tolerations: []
+  priorityClassName: ""
+  podLabels: {}
+  podAnnotations: {}
+
 service:
   resp: {type: ClusterIP, port: 6379, annotations: {}}
   rest: {type: ClusterIP, port: 80, annotations: {}}
@@ -126,6 +155,8 @@ networkPolicy:
     - namespaceSelector: {matchLabels: {meridian.io/clients: "true"}}
   # Who else may reach the Kafka port, such as {ipBlock: {cidr: 203.0.113.0/24}}.
   kafkaClients: []
+  # Who else may reach the edge nodes.
+  edgeClients: []
   # Nodes in other namespaces or Kubernetes clusters, such as {ipBlock: {cidr: 10.1.0.0/16}}.
   peers: []
   # Who may reach the admin port.

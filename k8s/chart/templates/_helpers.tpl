@@ -50,6 +50,13 @@ metadata:
   {{- end }}
 {{- end }}
 
+{{- define "meridian.image" -}}
+{{- with .Values.image -}}
+image: "{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}"
+imagePullPolicy: {{ .pullPolicy }}
+{{- end }}
+{{- end }}
+
 {{- define "meridian.serviceAccountName" -}}
 {{ .Values.serviceAccount.name | default (ternary (include "meridian.fullname" .) "default" .Values.serviceAccount.create) }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if and .Values.tls.enabled .Values.tls.certManager.enabled }}
+{{- if and .Values.tls.enabled .Values.tls.certManager.enabled (not (.Values.edge).standalone) }}
 {{- $fullname := include "meridian.fullname" . }}
 {{- $_ := required "tls.certManager.issuerRef needs a name" .Values.tls.certManager.issuerRef.name }}
 apiVersion: cert-manager.io/v1

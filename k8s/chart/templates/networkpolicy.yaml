@@ -1,6 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- with .Values.networkPolicy }}
-{{- if .enabled }}
+{{- if and .enabled (not ($.Values.edge).standalone) }}
 {{- $nodes := dict "podSelector" (dict "matchLabels" (dict "meridian.io/cluster" $.Values.cluster)) }}
 {{- $peers := prepend (.peers | default list) $nodes }}
 apiVersion: networking.k8s.io/v1

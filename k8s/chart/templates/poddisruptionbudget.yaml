@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if .Values.podDisruptionBudget.enabled }}
+{{- if and .Values.podDisruptionBudget.enabled (not (.Values.edge).standalone) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 {{ include "meridian.metadata" (dict "root" .) }}

@@ -1,6 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- with .Values.metrics.serviceMonitor }}
-{{- if .enabled }}
+{{- if and .enabled (not ($.Values.edge).standalone) }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 {{ include "meridian.metadata" (dict "root" $ "labels" .labels) }}

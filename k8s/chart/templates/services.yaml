@@ -1,6 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- if not (.Values.edge).standalone }}
 {{- /* Gives each node a stable DNS name, even before it is ready. Used for peer discovery and scraping. */ -}}
-{{- $labels := dict "app.kubernetes.io/component" "peers" -}}
+{{- $labels := dict "app.kubernetes.io/component" "peers" }}
 apiVersion: v1
 kind: Service
 {{ include "meridian.metadata" (dict "root" . "suffix" "-peers" "labels" $labels "annotations" .Values.service.peers.annotations) }}
@@ -25,4 +26,5 @@ spec:
     {{- include "meridian.selectorLabels" $ | nindent 4 }}
   ports:
     - {name: {{ $port }}, port: {{ $service.port }}, targetPort: {{ $port }}, appProtocol: {{ $protocol }}}
+{{- end }}
 {{- end }}

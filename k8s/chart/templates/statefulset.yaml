@@ -1,6 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- if not (.Values.edge).standalone }}
 {{- $fullname := include "meridian.fullname" . -}}
-{{- $selector := dict "matchLabels" (include "meridian.selectorLabels" . | fromYaml) -}}
+{{- $selector := dict "matchLabels" (include "meridian.selectorLabels" . | fromYaml) }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "meridian.metadata" (dict "root" .) }}
@@ -115,14 +116,12 @@ spec:
         resources:
           requests: {storage: {{ .size }}}
     {{- end }}
+{{- end }}
 
 {{- /* Settings shared by the node container and the restore container. */}}
 {{- define "meridian.container" }}
 {{- $own := include "meridian.ownRegion" . | fromYaml }}
-          {{- with .Values.image }}
-          image: "{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}"
-          imagePullPolicy: {{ .pullPolicy }}
-          {{- end }}
+          {{- include "meridian.image" . | nindent 10 }}
           env:
             - name: MERIDIAN_NODE
               valueFrom:

@@ -17,8 +17,12 @@ import java.util.stream.Stream;
 final class Chart {
     static final String FOLDER = "chart";
     static final String THREE_REGIONS = "chart/examples/three-regions.yaml";
-    /** Values that enable every optional part of the chart. */
+    /** Values that enable every optional part of a region. */
     static final String ALL_VALUES = "src/test/resources/all-values.yaml";
+
+    static final String EDGE_ALONE = "chart/examples/edge.yaml";
+    /** Values that add edge nodes, with all their options, to the default region. */
+    static final String EDGE_VALUES = "src/test/resources/edge-values.yaml";
 
     static final Path ALERTS = Path.of(FOLDER, "monitoring", "alerts.yaml");
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks what Helm renders and which values it rejects. {@code -Dgolden.update} rewrites the golden files. */
 class ChartIT {
     @ParameterizedTest
-    @ValueSource(strings = {"chart/values.yaml", Chart.ALL_VALUES})
+    @ValueSource(strings = {"chart/values.yaml", Chart.ALL_VALUES, Chart.EDGE_VALUES})
     void helmLintPasses(String values) throws Exception {
         assertThat(Tools.output(Tools.helm(), "lint", "--strict", Chart.FOLDER, "--values", values))
                 .contains("0 chart(s) failed");
@@ -230,6 +230,9 @@ class ChartIT {
         regions[0].name=a,regions[1].name=a | has a twice
         kafka.externalAddress=host         | externalAddress
         tls.certManager.enabled=true       | issuerRef needs a name
+        edge.enabled=true                  | edge.origins needs
+        edge.standalone=true               | needs edge.enabled
+        edge.origins[0]=redis://u:secret@h | origins
         """)
     void wrongValuesAreRefused(String value, String message) throws Exception {
         Tools.Result result = Chart.template("meridian", "--set", value);

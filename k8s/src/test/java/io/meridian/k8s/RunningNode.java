@@ -24,6 +24,10 @@ record RunningNode(Daemon daemon) implements AutoCloseable {
         return daemon.awaitInLog("has started: .*, admin ([0-9.]+:[0-9]+)");
     }
 
+    String respPort() throws Exception {
+        return daemon.awaitInLog("(?:has started|serves): .*RESP \\D*[0-9.]+:([0-9]+)");
+    }
+
     void awaitReady() throws Exception {
         Await.until(
                 () -> "the node is ready: " + Daemon.get(admin(), "/readyz").body() + daemon.log(),
