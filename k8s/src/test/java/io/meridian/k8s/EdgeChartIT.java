@@ -64,8 +64,14 @@ class EdgeChartIT {
         assertThat(List.of(
                         edge.only(Deployment.class).getSpec().getSelector().getMatchLabels(),
                         edge.only(PodMonitor.class).getSpec().getSelector().getMatchLabels(),
-                        edge.only(PodDisruptionBudget.class).getSpec().getSelector().getMatchLabels(),
-                        edge.only(NetworkPolicy.class).getSpec().getPodSelector().getMatchLabels(),
+                        edge.only(PodDisruptionBudget.class)
+                                .getSpec()
+                                .getSelector()
+                                .getMatchLabels(),
+                        edge.only(NetworkPolicy.class)
+                                .getSpec()
+                                .getPodSelector()
+                                .getMatchLabels(),
                         edge.only(Service.class).getSpec().getSelector()))
                 .allMatch(selector -> selects(selector, pod(edge)));
         var service = edge.only(Service.class).getSpec();
@@ -79,10 +85,16 @@ class EdgeChartIT {
     void besideARegionTheyAreNeitherItsNodesNorItsPeers() throws Exception {
         Manifests both = Chart.render("meridian", "--values", Chart.EDGE_VALUES);
         Manifests region = part(both, false);
-        var peers = region.only(NetworkPolicy.class).getSpec().getIngress().get(1).getFrom().getFirst();
+        var peers = region.only(NetworkPolicy.class)
+                .getSpec()
+                .getIngress()
+                .get(1)
+                .getFrom()
+                .getFirst();
 
         assertThat(region.nodeYaml()).isEqualTo(Manifests.read("chart").nodeYaml());
-        assertThat(region.all(Service.class)).noneMatch(service -> selects(service.getSpec().getSelector(), pod(both)));
+        assertThat(region.all(Service.class))
+                .noneMatch(service -> selects(service.getSpec().getSelector(), pod(both)));
         assertThat(selects(peers.getPodSelector().getMatchLabels(), pod(both))).isFalse();
         assertThat(selects(
                         part(both, true).only(Service.class).getSpec().getSelector(),
@@ -112,10 +124,14 @@ class EdgeChartIT {
             try (Daemon edge = startEdge(manifests)) {
                 String admin = edge.awaitInLog("edge ready: .* admin=(\\S+)");
                 String rest = edge.awaitInLog("edge ready: .* rest=(\\S+)");
-                String probe = container(manifests).getReadinessProbe().getHttpGet().getPath();
-                Await.until(() -> "the edge is ready: " + edge.log(), () -> Daemon.get(admin, probe).statusCode() == 200);
+                String probe =
+                        container(manifests).getReadinessProbe().getHttpGet().getPath();
+                Await.until(
+                        () -> "the edge is ready: " + edge.log(),
+                        () -> Daemon.get(admin, probe).statusCode() == 200);
 
-                assertThat(Daemon.get(rest, "/set/city/Lima", "Authorization", "Bearer " + Kubelet.TOKEN).body())
+                assertThat(Daemon.get(rest, "/set/city/Lima", "Authorization", "Bearer " + Kubelet.TOKEN)
+                                .body())
                         .contains("OK");
                 assertThat(origin.command(Kubelet.TOKEN, "/get/city")).contains("Lima");
             }

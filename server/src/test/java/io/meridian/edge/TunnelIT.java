@@ -4,6 +4,7 @@ package io.meridian.edge;
 import static io.meridian.edge.RawTunnel.COMMAND;
 import static io.meridian.edge.RawTunnel.clientHeader;
 import static io.meridian.edge.RawTunnel.request;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.server.testing.Await;
@@ -16,7 +17,7 @@ import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code MERIDIAN EDGE HTTP} at an origin. */
+/** {@code MERIDIAN EDGE HTTP} and {@code HELLO} at an origin. */
 class TunnelIT {
     private static final String NODE = "us-1";
     private static final String TOKEN = LocalCluster.token("us");
@@ -54,6 +55,48 @@ class TunnelIT {
 
             assertThat(tunnel.line()).isEqualTo("+OK");
             assertThat(tunnel.get("/ping", TOKEN, CLIENT).body()).contains("PONG");
+        }
+    }
+
+    @Test
+    void aConnectionThatHasRunACommandCannotBecomeATunnel() {
+        try (Client client = CLUSTER.get().client(NODE)) {
+            assertThat(client.run("PING")).isEqualTo("PONG");
+            assertThat(client.run("MERIDIAN EDGE HTTP")).startsWith("-ERR").contains("first command");
+        }
+    }
+
+    @Test
+    void aProbeNeedsNoLoginAndLearnsOnlyTheProtocolAndReadiness() throws IOException {
+        Await.until(
+                "the node is ready",
+                () -> replyTo("MERIDIAN EDGE HELLO 1 lima 1.0").equals("[protocol, 1, ready, 1]"));
+        try (RawTunnel anonymous = RawTunnel.connect(origin)) {
+            anonymous.send("MERIDIAN EDGE HELLO 2 lima 9.0 hits 1\r\nGET city\r\n");
+            anonymous.socket().shutdownOutput();
+
+            assertThat(new String(anonymous.input().readAllBytes(), US_ASCII))
+                    .startsWith("*4\r\n$8\r\nprotocol\r\n:1\r\n$5\r\nready\r\n:1\r\n-NOAUTH");
+        }
+    }
+
+    @Test
+    void anInvalidProbeIsRefused() {
+        assertThat(replyTo("MERIDIAN EDGE HELLO 1 lima")).contains("-ERR", "takes a protocol version");
+        assertThat(replyTo("MERIDIAN EDGE HELLO 0 lima 1.0")).contains("-ERR", "must be positive");
+        assertThat(replyTo("MERIDIAN EDGE HELLO 1 lima 1.0 hits -1")).contains("-ERR", "negative");
+        assertThat(replyTo("MERIDIAN EDGE HELLO 1 lima 1.0" + " hits 1".repeat(16)))
+                .contains("ready");
+        assertThat(replyTo("MERIDIAN EDGE HELLO 1 lima 1.0" + " hits 1".repeat(17)))
+                .contains("-ERR", "up to 16");
+        assertThat(replyTo("MERIDIAN EDGE HELLO 1 " + "n".repeat(64) + " 1.0")).contains("ready");
+        assertThat(replyTo("MERIDIAN EDGE HELLO 1 " + "n".repeat(65) + " 1.0")).contains("-ERR", "1 to 64");
+        assertThat(replyTo("MERIDIAN EDGE HELLO 1 lima\u202e 1.0")).contains("-ERR", "printable");
+    }
+
+    private static String replyTo(String line) {
+        try (Client client = CLUSTER.get().client(NODE)) {
+            return client.run(line);
         }
     }
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,10 @@ class TunnelRulesIT {
             assertThat(tunnel.line()).startsWith("-NOPERM").contains("edges.allowed-ips");
             assertThat(tunnel.isClosedByOrigin()).isTrue();
             assertThat(client.number("EXISTS city")).isZero();
+            for (String subcommand :
+                    List.of("HELLO 1 lima 1.0", "LINK TOKEN " + TOKEN, "CLIENT 192.0.2.7", "SESSION")) {
+                assertThat(client.run("MERIDIAN EDGE " + subcommand)).startsWith("-NOPERM");
+            }
         }
     }
 }

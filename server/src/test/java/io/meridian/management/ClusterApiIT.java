@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
-import io.meridian.server.testing.Client;
 import static io.meridian.server.testing.ManagementClient.pathOf;
 import static io.meridian.server.testing.ManagementClient.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.doctor;
 
-import io.meridian.proto.EdgeProbe;
-import io.meridian.router.edge.registry.EdgeRegistry;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -16,8 +14,10 @@ import io.meridian.proto.BackupStorage;
 import io.meridian.proto.Diagnostics;
 import io.meridian.proto.DiagnosticsRequest;
 import io.meridian.proto.DoctorPeerGrpc;
+import io.meridian.proto.EdgeProbe;
 import io.meridian.proto.ReplicaDiagnostics;
 import io.meridian.proto.ReplicaPosition;
+import io.meridian.router.edge.registry.EdgeRegistry;
 import io.meridian.rpc.Broadcast;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;

@@ -14,23 +14,35 @@ import org.jspecify.annotations.Nullable;
 
 /** An edge node, as its latest probe describes it. A counter is absent if the edge did not report it. */
 record ClusterEdge(
-        @Doc("The edge's own claim, like its version and counters: a probe needs no login.") String name,
+        @Doc("The edge's own claim, like its version and counters: a probe needs no login.")
+        String name,
+
         @Doc("The IP address that its probes come from.") String address,
         String version,
         @Doc("The time since its latest probe.") long silentMillis,
         @Doc("The nodes that it probes.") List<String> origins,
         @Nullable Long uptimeSeconds,
         @Doc("Its connected clients.") @Nullable Long connections,
-        @Doc("The reads that it has served from its cache since it started.") @Nullable Long hits,
-        @Doc("The reads that it has fetched for its cache.") @Nullable Long misses,
-        @Doc("The reads that it has served from its cache while no origin answered.") @Nullable Long staleHits,
-        @Doc("The commands and requests that it has passed on.") @Nullable Long passThrough,
+
+        @Doc("The reads that it has served from its cache since it started.") @Nullable
+        Long hits,
+
+        @Doc("The reads that it has fetched for its cache.") @Nullable
+        Long misses,
+
+        @Doc("The reads that it has served from its cache while no origin answered.") @Nullable
+        Long staleHits,
+
+        @Doc("The commands and requests that it has passed on.") @Nullable
+        Long passThrough,
+
         @Nullable Long invalidations,
         @Nullable Long cacheEntries,
         @Nullable Long cacheBytes) {
 
     private record Identity(String name, String address) {
-        static final Comparator<Identity> ORDER = Comparator.comparing(Identity::name).thenComparing(Identity::address);
+        static final Comparator<Identity> ORDER =
+                Comparator.comparing(Identity::name).thenComparing(Identity::address);
     }
 
     /** Merges the edges in the nodes' reports, which are keyed by node. */

@@ -107,7 +107,7 @@ record ClusterStatus(
                                         .toList()))
                         .toList(),
                 topology.groups().stream().map(group -> groupOf(group, found)).toList(),
- ClusterEdge.allOf(found.reports()));
+                ClusterEdge.allOf(found.reports()));
     }
 
     private static ClusterNode nodeOf(NodeAddress node, ClusterDiagnostics found) {
