@@ -12,6 +12,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class Link {
     public static final long TICK_MILLIS = 1_000;
 
     private static final int TICKS_BETWEEN_MOVES = 5;
+    private static final Set<String> UNAUTHORIZED = Set.of("WRONGPASS", "NOAUTH");
     private static final Reply INVALIDATE = Reply.Bulk.of("invalidate");
 
     /** Receives a link's events in the origin's order. */
@@ -137,7 +139,10 @@ public final class Link {
     private void moveIfWorthwhile(LinkConnection connection) {
         if (!isCurrent(watermark)) {
             connect(dialer.dialOther(loop, connection.channel(), moveAttempts++));
-        } else if (!dialer.isPreferred(connection.channel())) {
+            return;
+        }
+        moveAttempts = 0;
+        if (!dialer.isPreferred(connection.channel())) {
             open();
         }
     }
@@ -166,8 +171,8 @@ public final class Link {
         candidate = connection;
         channel.pipeline().addLast(connection);
         connection.send(credential.linkRequest(), reply -> {
-            if (reply instanceof Reply.Failure) {
-                loginRefused();
+            if (reply instanceof Reply.Failure refusal) {
+                loginRefused(refusal);
             } else if (current == null) {
                 promote(connection, LinkGrant.of(reply));
             } else {
@@ -176,9 +181,10 @@ public final class Link {
         });
     }
 
-    private void loginRefused() {
+    private void loginRefused(Reply.Failure refusal) {
         closeCandidate();
-        if (current == null) {
+        // A stale origin keeps renewing a credential whose revocation it has not heard of.
+        if (current == null || (!isCurrent(watermark) && UNAUTHORIZED.contains(refusal.code()))) {
             close();
             listener.refused();
         }

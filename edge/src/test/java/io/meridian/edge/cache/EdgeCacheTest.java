@@ -280,6 +280,15 @@ class EdgeCacheTest {
     }
 
     @Test
+    void aStaleOriginDoesNotKeepATokenAliveThatAnotherRefuses() {
+        get(TOKEN, "k");
+        origin.isCutOff = true;
+        world.second.revoked.add(TOKEN);
+        world.run(10_000);
+        assertThat(world.cache.isCached(request(TOKEN, "k"))).isFalse();
+    }
+
+    @Test
     void hitsStopAtTheQuota() {
         origin.hitsAllowed = 3;
         assertThat(IntStream.range(0, 5).mapToObj(_ -> get(TOKEN, "k")))
