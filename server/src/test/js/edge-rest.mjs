@@ -97,4 +97,15 @@ check("HTTP/2: events arrive, and a reset stream unsubscribes", async () => {
   await until(async () => (await home.publish("h2", "anybody")) === 0);
 });
 
+check("HTTP/2: the streams of all connections share the connection limit", async () => {
+  const others = [http2.connect(setting("FAR_URL")), http2.connect(setting("FAR_URL"))];
+  const unfinished = others.flatMap((other) =>
+    Array.from({ length: 90 }, () => other.request({ ":path": "/", ":method": "POST" })),
+  );
+  const [headers] = await Promise.any(unfinished.map((stream) => once(stream, "response")));
+  assert.equal(headers[":status"], 429);
+  others.forEach((other) => other.destroy());
+  await until(async () => (await send("/ping")).status === 200);
+});
+
 await run(async () => session.destroy());

@@ -13,6 +13,7 @@ import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.RunningCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The REST port of an edge whose origins lag, fail or cannot be reached, or whose clients are slow. */
 @Tag("long")
@@ -60,6 +62,33 @@ class EdgeRestFaultsIT {
                 assertThat(reader.response().body()).contains("1-1");
                 assertThat(writer.get("/incr/once", TOKEN).body()).isEqualTo("{\"result\":2}");
                 assertThat(fixture.total(EdgeEvent.UNKNOWN_OUTCOME)).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
+    void aWriteThatAFullOriginRefusesGoesToAnother(@TempDir Path folder) throws Exception {
+        // Two clusters in one process need different node names.
+        String token = LocalCluster.token("ap");
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "sa"), 1, 0, "limits.connections: 3\n");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                EdgeFixture both = EdgeFixture.start(cluster.resp("ap-1"), cluster.resp("sa-1"))) {
+            RawHttp node = new RawHttp(cluster.restUrl("ap-1"), token);
+            RawHttp edge = new RawHttp(both.restUrl(), token);
+            try (RawTunnel first = node.connect();
+                    RawTunnel second = node.connect();
+                    RawTunnel third = node.connect()) {
+                for (RawTunnel held : List.of(first, second, third)) {
+                    assertThat(held.get("/ping", token).status()).isEqualTo(200);
+                }
+
+                Await.until("the other origin is known", () -> edge.get("/ping").status() == 200);
+                assertThat(edge.get("/incr/n").body()).isEqualTo("{\"result\":1}");
+
+                both.link(1).refuse();
+                Await.until("no origin accepts", () -> edge.get("/ping").body().contains("CLUSTERDOWN"));
+                assertThat(edge.get("/incr/n").body()).contains("CLUSTERDOWN", "max number of clients");
+                assertThat(first.get("/get/n", token).body()).isEqualTo("{\"result\":\"1\"}");
             }
         }
     }

@@ -17,7 +17,9 @@ import io.meridian.server.testing.Tenants;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +45,10 @@ class EdgeRestIT {
 
     @BeforeAll
     static void startEdge() {
-        // Larger bodies are streamed.
+        // Low limits, so that tests reach them.
         fixture = EdgeFixture.start(
-                Map.of("limits.request-bytes", "1MiB"), CLUSTER.get().resp(NODE));
+                Map.of("limits.request-bytes", "1MiB", "limits.connections", "150"),
+                CLUSTER.get().resp(NODE));
         edge = new RawHttp(fixture.restUrl(), TOKEN);
         node = new RawHttp(CLUSTER.get().restUrl(NODE), TOKEN);
     }
@@ -123,6 +126,11 @@ class EdgeRestIT {
                 edge.request("OPTIONS", "/pipeline", "", "Origin: https://app.example"),
                 edge.request("GET", "/openapi.json", ""),
                 edge.request("GET", "/v2/queues", ""),
+                edge.request(
+                        "POST",
+                        "/graphql",
+                        "{\"query\":\"{redisGet(key: \\\"k\\\")}\"}",
+                        "Content-Type: application/json"),
                 new RawHttp("", "wrong").request("GET", "/get/k", ""),
                 new RawHttp("", TOKEN + "-reader").request("GET", "/del/k", ""),
                 "GET /get/k HTTP/1.1\r\n\r\n",
@@ -154,6 +162,28 @@ class EdgeRestIT {
                     .containsEntry("cache-control", "private");
         }
         assertThat(sourceOf(edge.get("/del/passing"))).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void unfinishedRequestsWithLargeHeadsAreBoundedAndSpareOrdinaryOnes() throws IOException {
+        String[] headers = Collections.nCopies(2_000, "a: b").toArray(String[]::new);
+        String unfinished = edge.request("POST", "/echo", "hello", headers).replaceFirst("hello$", "");
+        List<RawTunnel> waiting = new ArrayList<>();
+        try {
+            while (waiting.size() < 80) {
+                waiting.add(edge.connect().send(unfinished));
+            }
+
+            Await.until(
+                    "a large head is refused", () -> edge.get("/ping", headers).status() == 429);
+            assertThat(edge.get("/ping").status()).isEqualTo(200);
+        } finally {
+            for (RawTunnel client : waiting) {
+                client.close();
+            }
+        }
+        Await.until("the budget is free", () -> edge.get("/ping", headers).status() == 200);
     }
 
     @Test
@@ -286,7 +316,7 @@ class EdgeRestIT {
                 "HOME_URL", node.url(), "FAR_URL", edge.url(), "TOKEN", TOKEN, "READER_TOKEN", TOKEN + "-reader");
         fixture.link(0).roundTripMillis(4);
         try {
-            Program.requireNode().runChecks("js/edge-rest.mjs", 7, environment);
+            Program.requireNode().runChecks("js/edge-rest.mjs", 8, environment);
             Program.requireNode().runChecks("js/upstash.mjs", 27, environment);
         } finally {
             fixture.link(0).roundTripMillis(0);

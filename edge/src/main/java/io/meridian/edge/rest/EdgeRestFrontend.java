@@ -36,6 +36,7 @@ public final class EdgeRestFrontend implements Frontend {
 
     private final RestLimits limits;
     private final Proxies proxies;
+    private final HeadBudget heads;
     private final Dispatcher dispatcher;
     private final ByteBudget bodies = new ByteBudget(BUFFERED_BODY_BYTES_MAX);
     private final UnsentResponseBudget unsent = new UnsentResponseBudget(UNSENT_BYTES_MAX);
@@ -62,13 +63,9 @@ public final class EdgeRestFrontend implements Frontend {
                 HEADER_MILLIS_MAX,
                 IDLE_MILLIS_MAX);
         this.proxies = proxies;
+        this.heads = new HeadBudget(settings.connectionsMax());
         this.dispatcher = new Dispatcher(
-                cache,
-                new TunnelPool(origins, settings.connectionsMax()),
-                counters,
-                commands,
-                new RequestParser(limits, commands),
-                health);
+                cache, new TunnelPool(origins), counters, commands, new RequestParser(limits, commands), health);
     }
 
     @Override
@@ -90,7 +87,7 @@ public final class EdgeRestFrontend implements Frontend {
 
     private RestClient newClient(Timeouts timeouts, ResponseWire wire) {
         RequestBody body = new RequestBody(bodies, limits.bodyBytesMax());
-        return new RestClient(dispatcher, proxies, limits, timeouts, wire, unsent, body);
+        return new RestClient(dispatcher, proxies, limits, timeouts, wire, unsent, heads, body);
     }
 
     @Override

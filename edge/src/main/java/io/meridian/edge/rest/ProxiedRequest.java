@@ -30,8 +30,6 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
 
     private static final Reply.Failure OUTCOME_UNKNOWN =
             FailureKind.UNKNOWN.failure("no answer from the edge's origin, the request may have been applied");
-    private static final Reply.Failure TOO_MANY_STREAMS =
-            FailureKind.BUSY.failure("this edge is passing on too many HTTP/2 requests; the request was not run");
 
     /**
      * What is sent.
@@ -65,7 +63,6 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
     // Null until the request is sent, and once it has ended.
     private @Nullable Tunnel tunnel;
     private int attempts;
-    private boolean isAdmittedStream;
     private boolean isSentCompletely;
     private boolean isEnded;
 
@@ -79,11 +76,6 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
 
     @Override
     public void start() {
-        isAdmittedStream = responder.isMultiplexed() && pool.tryAdmitStream();
-        if (responder.isMultiplexed() && !isAdmittedStream) {
-            fail(TOO_MANY_STREAMS);
-            return;
-        }
         counters.count(EdgeEvent.REST_PASSED);
         attempt(pool.acquire(responder.loop()));
     }
@@ -229,9 +221,5 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
     private void end() {
         tunnel = null;
         isEnded = true;
-        if (isAdmittedStream) {
-            isAdmittedStream = false;
-            pool.onStreamEnded();
-        }
     }
 }

@@ -37,7 +37,7 @@ final class RequestBody {
             return false;
         }
         if (needed > bytes.length) {
-            int capacity = Math.clamp(2L * bytes.length, (int) needed, bytesMax);
+            int capacity = Math.clamp(2L * bytes.length, (int) needed, needed <= FREE_BYTES ? FREE_BYTES : bytesMax);
             long charge = capacity <= FREE_BYTES ? 0 : COPIES * capacity - chargedBytes;
             if (charge > 0 && !budget.tryAcquire(charge)) {
                 return false;

@@ -64,7 +64,7 @@ final class Responder {
     }
 
     /** Whether the client is an HTTP/2 stream. */
-    boolean isMultiplexed() {
+    private boolean isMultiplexed() {
         return !wire.isPipelined();
     }
 

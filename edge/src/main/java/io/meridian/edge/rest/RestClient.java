@@ -2,6 +2,7 @@
 package io.meridian.edge.rest;
 
 import io.meridian.edge.link.Credential;
+import io.meridian.engine.FailureKind;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
@@ -41,6 +42,11 @@ import org.slf4j.LoggerFactory;
  */
 final class RestClient extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(RestClient.class);
+    private static final StrictRequestDecoder.Refused TOO_MANY_REQUESTS = new StrictRequestDecoder.Refused(
+            HttpResponseStatus.TOO_MANY_REQUESTS,
+            FailureKind.BUSY
+                    .failure("too many requests are in progress at this edge; the request was not run")
+                    .line());
 
     private final Dispatcher dispatcher;
     private final Proxies proxies;
@@ -48,6 +54,7 @@ final class RestClient extends ChannelInboundHandlerAdapter {
     private final Timeouts timeouts;
     private final ResponseWire wire;
     private final UnsentResponseBudget unsent;
+    private final HeadBudget heads;
     private final RequestBody body;
     private final ArrayDeque<Object> input = new ArrayDeque<>(2);
     private @Nullable ChannelHandlerContext context;
@@ -55,6 +62,7 @@ final class RestClient extends ChannelInboundHandlerAdapter {
     private @Nullable Responder responder;
     private @Nullable EdgeRequest request;
     private @Nullable Exchange exchange;
+    private @Nullable Runnable releaseHead;
     private long declaredLength;
     // Whether more of the current request is to come.
     private boolean isReceiving;
@@ -70,6 +78,7 @@ final class RestClient extends ChannelInboundHandlerAdapter {
             Timeouts timeouts,
             ResponseWire wire,
             UnsentResponseBudget unsent,
+            HeadBudget heads,
             RequestBody body) {
         this.dispatcher = dispatcher;
         this.proxies = proxies;
@@ -77,6 +86,7 @@ final class RestClient extends ChannelInboundHandlerAdapter {
         this.timeouts = timeouts;
         this.wire = wire;
         this.unsent = unsent;
+        this.heads = heads;
         this.body = body;
     }
 
@@ -158,6 +168,11 @@ final class RestClient extends ChannelInboundHandlerAdapter {
         isReceiving = true;
         RestRequest parsed = RestRequest.of(head, Optional.empty(), ClientOrigin.UNKNOWN, null);
         responder = new Responder(this, context(), wire, unsent, parsed);
+        releaseHead = heads.tryAdmit(head, !wire.isPipelined());
+        if (releaseHead == null) {
+            refuse(TOO_MANY_REQUESTS);
+            return;
+        }
         if (!RequestRefusals.hasSupportedFraming(head.headers())) {
             refuse(RequestRefusals.UNSUPPORTED_FRAMING);
             return;
@@ -248,6 +263,10 @@ final class RestClient extends ChannelInboundHandlerAdapter {
         request = null;
         exchange = null;
         body.release();
+        if (wire.isPipelined()) {
+            // A stream counts until it closes, because its response may remain unread.
+            releaseHead();
+        }
         context().flush();
         timeouts.onAllAnswered();
         if (!keepsAlive || isDraining) {
@@ -275,6 +294,13 @@ final class RestClient extends ChannelInboundHandlerAdapter {
         body.release();
     }
 
+    private void releaseHead() {
+        if (releaseHead != null) {
+            releaseHead.run();
+            releaseHead = null;
+        }
+    }
+
     private void cancelExchange() {
         Exchange running = exchange;
         exchange = null;
@@ -286,6 +312,7 @@ final class RestClient extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         finish();
+        releaseHead();
         wire.onClosed(0);
     }
 

@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -21,22 +20,11 @@ final class TunnelPool {
     private static final int IDLE_PER_LOOP_MAX = 256;
 
     private final Origins origins;
-    private final Semaphore streams;
     private final AtomicInteger refusals = new AtomicInteger();
     private final Map<EventLoop, SequencedSet<Tunnel>> idle = new ConcurrentHashMap<>();
 
-    /** @param streamsMax the HTTP/2 streams that may use a tunnel at a time; the connection limit bounds HTTP/1.1 */
-    TunnelPool(Origins origins, int streamsMax) {
+    TunnelPool(Origins origins) {
         this.origins = origins;
-        this.streams = new Semaphore(streamsMax);
-    }
-
-    boolean tryAdmitStream() {
-        return streams.tryAcquire();
-    }
-
-    void onStreamEnded() {
-        streams.release();
     }
 
     /** The most recently used idle tunnel, so that surplus ones time out; or else a new one. */
