@@ -46,7 +46,6 @@ public final class Origins implements AutoCloseable {
     private final List<Probe> probes;
     private final Future<?> ticking;
     private final long startNanos = System.nanoTime();
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<@Nullable Void> probed = new CompletableFuture<>();
     private final AtomicBoolean isProbeRequested = new AtomicBoolean();
     /** The usable origins, the preferred one first. */
@@ -110,7 +109,6 @@ public final class Origins implements AutoCloseable {
                 LOG.info(
                         "using origin {} at {}", after.origin(), after.address().getHostAddress());
             }
-            listeners.forEach(Runnable::run);
         }
         if (probes.stream()
                 .takeWhile(probe -> probe.health() != Health.READY)
@@ -214,11 +212,6 @@ public final class Origins implements AutoCloseable {
         return channel.attr(ENDPOINT).get().equals(preferred());
     }
 
-    /** The origin of a dialed connection. */
-    public static OriginAddress addressOf(Channel channel) {
-        return channel.attr(ENDPOINT).get().origin();
-    }
-
     /** Whether any origin is usable. */
     public boolean isAvailable() {
         return !usable.isEmpty();
@@ -233,11 +226,6 @@ public final class Origins implements AutoCloseable {
     public boolean isPreferred(OriginAddress origin) {
         Endpoint preferred = preferred();
         return preferred != null && preferred.origin().equals(origin);
-    }
-
-    /** Runs the listener, on an event loop, whenever the preferred origin changes, also to or from none. */
-    public void onChange(Runnable listener) {
-        listeners.add(listener);
     }
 
     /** Stops probing, and closes all dialed connections. Must not be called on an event loop. */
