@@ -9,6 +9,7 @@ import io.meridian.chaos.cluster.Devices;
 import io.meridian.chaos.cluster.Docker;
 import io.meridian.chaos.cluster.DockerMissing;
 import io.meridian.chaos.cluster.ProcessCluster;
+import io.meridian.chaos.edge.Edges;
 import io.meridian.chaos.fault.AdminWorkload;
 import io.meridian.chaos.fault.DatabaseMoves;
 import io.meridian.chaos.fault.Fault;
@@ -139,6 +140,9 @@ public final class ChaosMain implements Callable<Integer> {
     @Option(names = "--topics", description = "Add Kafka producers and consumers in every region. Uses processes.")
     private boolean hasTopics;
 
+    @Option(names = "--edges", description = "Add two edge nodes for most clients, and their faults. Uses processes.")
+    private boolean hasEdges;
+
     @Option(
             names = "--round",
             split = ",",
@@ -208,13 +212,14 @@ public final class ChaosMain implements Callable<Integer> {
                         .run(faultDuration, folder));
             }
         }
-        try (Versions versions = hasOperator() ? Versions.NONE : versions(folder);
+        try (Versions versions = hasOperator() || hasEdges ? Versions.NONE : versions(folder);
                 Cluster cluster = cluster(folder, versions.distributions())) {
             Optional<AdminWorkload> changes = changes(cluster);
+            Optional<Edges> edges = edges(cluster);
             ChaosScenario.Settings settings = new ChaosScenario.Settings(
-                    faultDuration, seed, folder, faults(cluster, changes), List.of(), isLateVoter);
+                    faultDuration, seed, folder, faults(cluster, changes, edges), List.of(), isLateVoter);
             return printReport(
-                    new ChaosScenario(cluster, settings, changes, kafka(cluster), System.out::println).run());
+                    new ChaosScenario(cluster, settings, changes, kafka(cluster), edges, System.out::println).run());
         }
     }
 
@@ -240,6 +245,12 @@ public final class ChaosMain implements Callable<Integer> {
     private Optional<KafkaClients> kafka(Cluster cluster) throws IOException {
         return hasTopics && cluster instanceof ProcessCluster processes
                 ? Optional.of(new KafkaClients(processes))
+                : Optional.empty();
+    }
+
+    private Optional<Edges> edges(Cluster cluster) throws IOException {
+        return hasEdges && cluster instanceof ProcessCluster processes
+                ? Optional.of(new Edges(processes))
                 : Optional.empty();
     }
 
@@ -327,10 +338,11 @@ public final class ChaosMain implements Callable<Integer> {
         return folder;
     }
 
-    private List<Fault> faults(Cluster cluster, Optional<AdminWorkload> changes) {
+    private List<Fault> faults(Cluster cluster, Optional<AdminWorkload> changes, Optional<Edges> edges) {
         List<Fault> longer =
                 FaultTable.extended(cluster, isOnDevices ? Optional.of(devices(cluster)) : Optional.empty());
-        return chosen(changes.map(operator -> operator.faults(longer)).orElse(longer));
+        List<Fault> ofCluster = changes.map(operator -> operator.faults(longer)).orElse(longer);
+        return chosen(edges.map(all -> all.faults(ofCluster)).orElse(ofCluster));
     }
 
     private List<Fault> chosen(List<Fault> all) {
@@ -352,7 +364,7 @@ public final class ChaosMain implements Callable<Integer> {
     private void checkOptions() {
         String error = "";
         if (where.containers && needsProcesses()) {
-            error = "--members, --moves, --replicas, --lost-region, --topics and --devices need processes";
+            error = "--members, --moves, --replicas, --lost-region, --topics, --edges and --devices need processes";
         } else if ((changesMembers || losesRegions) && (voters < 2 || learners() < 2)) {
             error = "--members and --lost-region need at least two voters and two learners";
         } else if (movesKeys && (changesMembers || losesRegions || next != null || voters != 3)) {
@@ -363,6 +375,8 @@ public final class ChaosMain implements Callable<Integer> {
                     + "--moves, --lost-region or --upgrade-to";
         } else if (losesRegions && (changesMembers || isOnDevices || isLateVoter || !only.isEmpty())) {
             error = "--lost-region has its own faults and cannot be combined with others";
+        } else if (hasEdges && (losesRegions || next != null)) {
+            error = "--edges cannot be combined with --lost-region or --upgrade-to";
         }
         if (!error.isEmpty()) {
             throw new ParameterException(spec.commandLine(), error);
@@ -370,7 +384,7 @@ public final class ChaosMain implements Callable<Integer> {
     }
 
     private boolean needsProcesses() {
-        return hasOperator() || losesRegions || hasTopics || isOnDevices;
+        return hasOperator() || losesRegions || hasTopics || hasEdges || isOnDevices;
     }
 
     private static int printReport(Report report) {

@@ -4,6 +4,7 @@ package io.meridian.chaos;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.Cluster;
+import io.meridian.chaos.edge.Edges;
 import io.meridian.chaos.fault.AdminWorkload;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultScheduler;
@@ -72,6 +73,7 @@ public final class ChaosScenario {
     private final Nodes nodes;
     private final Optional<AdminWorkload> changes;
     private final Optional<KafkaClients> kafka;
+    private final Optional<Edges> edges;
     private final Settings settings;
     private final Consumer<String> log;
     private final Recorder recorder = new Recorder(System::nanoTime, OPERATIONS_MAX);
@@ -79,20 +81,22 @@ public final class ChaosScenario {
 
     /** Takes a cluster that has not been started. The caller closes it. */
     public ChaosScenario(Cluster cluster, Settings settings, Consumer<String> log) {
-        this(cluster, settings, Optional.empty(), Optional.empty(), log);
+        this(cluster, settings, Optional.empty(), Optional.empty(), Optional.empty(), log);
     }
 
-    /** Also runs admin operations, the clients of a topic, or both, for as long as faults are injected. */
+    /** Also runs any of admin operations, the clients of a topic and edge nodes, for as long as faults are injected. */
     ChaosScenario(
             Cluster cluster,
             Settings settings,
             Optional<AdminWorkload> changes,
             Optional<KafkaClients> kafka,
+            Optional<Edges> edges,
             Consumer<String> log) {
         this.cluster = cluster;
         this.nodes = new Nodes(cluster);
         this.changes = changes;
         this.kafka = kafka;
+        this.edges = edges;
         this.settings = settings;
         this.log = new TimedLog(log);
     }
@@ -131,12 +135,16 @@ public final class ChaosScenario {
         down.forEach(cluster::start);
         Verdict start = nodes.awaitReady();
         verdicts.put("start", start);
-        return !start.isBroken();
+        if (!start.isBroken()) {
+            edges.ifPresent(all -> verdicts.put("edge start", all.start()));
+        }
+        return !start.isBroken() && !(verdicts.get("edge start") instanceof Verdict.Broken);
     }
 
-    /** Whether the run needs a next version: not with an operator, and not if it waits only for other faults. */
+    /** Whether the run needs a next version: not with an operator or edges, nor if it awaits only other faults. */
     private boolean mayUpgrade() {
         return changes.isEmpty()
+                && edges.isEmpty()
                 && (settings.awaited().isEmpty() || settings.awaited().stream().anyMatch(Fault::isOnce));
     }
 
@@ -217,6 +225,7 @@ public final class ChaosScenario {
     }
 
     private void finish(Workload workload, List<Injection> injected) throws IOException {
+        edges.ifPresent(all -> verdicts.putAll(all.checkAtRest(recorder.operations())));
         changes.ifPresent(operator -> verdicts.putAll(operator.checkAtRest()));
         verdicts.put("digests", nodes.checkDigests());
         try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos;
 
+import io.meridian.chaos.check.BoundedStaleness;
 import io.meridian.chaos.check.ExactlyOnce;
 import io.meridian.chaos.check.Expiry;
 import io.meridian.chaos.check.Limits;
@@ -13,6 +14,7 @@ import io.meridian.chaos.check.RateLimits;
 import io.meridian.chaos.check.SessionGuarantees;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.history.Call;
+import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +38,9 @@ final class Checks {
         Map<String, Verdict> verdicts = new LinkedHashMap<>();
         verdicts.put("linearizability", Linearizability.check(persistent, Limits.DEFAULT));
         verdicts.put("session guarantees", SessionGuarantees.check(persistent));
+        if (persistent.stream().anyMatch(operation -> operation.level() == Level.BOUNDED)) {
+            verdicts.put("bounded staleness", BoundedStaleness.check(persistent));
+        }
         verdicts.put("program order", ProgramOrder.check(plain));
         verdicts.put("endings", Expiry.check(plain));
         verdicts.put("exactly once", ExactlyOnce.check(plain, finalReads));

@@ -72,6 +72,8 @@ class ChaosMainTest {
         assertThat(ChaosMain.execute("--tenants", "--moves")).isEqualTo(2);
         assertThat(ChaosMain.execute("--queue", "--moves")).isEqualTo(2);
         assertThat(ChaosMain.execute("--topics", "--containers")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--edges", "--containers")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--edges", "--lost-region")).isEqualTo(2);
         assertThat(ChaosMain.execute("--topics", "--queue")).isEqualTo(2);
         assertThat(ChaosMain.execute("--runbook=all", "--minutes=3")).isEqualTo(2);
         assertThat(ChaosMain.execute("--runbook=all", "--upgrade-from=last-tag"))

@@ -29,6 +29,7 @@ class LivingClusterIT {
                 "--members --topics --devices --minutes=0.75 --seed=" + SEED,
                 "--moves --topics --minutes=1.5 --seed=" + SEED,
                 "--replicas --minutes=0.75 --seed=" + SEED,
+                "--edges --minutes=1 --seed=" + SEED,
                 "--lost-region --topics --minutes=0.75 --seed=" + SEED,
                 "--combined --minutes=0 --seed=" + SEED);
     }

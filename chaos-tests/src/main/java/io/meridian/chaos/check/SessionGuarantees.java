@@ -44,11 +44,15 @@ public final class SessionGuarantees {
     }
 
     private static Verdict checkKey(String key, List<Operation> calls) {
-        boolean versioned = calls.stream()
+        return isVersioned(calls) ? checkVersioned(key, calls) : VersionOrder.check(key, calls);
+    }
+
+    /** Whether these are the calls on a counter or list, rather than on a register. */
+    static boolean isVersioned(List<Operation> calls) {
+        return calls.stream()
                 .anyMatch(operation -> operation.call() instanceof Call.Increment
                         || operation.call() instanceof Call.Append
                         || operation.call() instanceof Call.ReadList);
-        return versioned ? checkVersioned(key, calls) : VersionOrder.check(key, calls);
     }
 
     /** Checks a counter or list: versions never decrease in a session, and never exceed the writes called so far. */
@@ -111,7 +115,8 @@ public final class SessionGuarantees {
         return operation.result() instanceof Result.Elements elements ? elements.values() : List.of();
     }
 
-    private static OptionalLong versionOf(Operation operation) {
+    /** The count or length that an operation on a counter or list reveals; empty if it was not acknowledged. */
+    static OptionalLong versionOf(Operation operation) {
         if (!operation.isOk()) {
             return OptionalLong.empty();
         }

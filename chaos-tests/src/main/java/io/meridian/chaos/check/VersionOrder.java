@@ -113,11 +113,11 @@ final class VersionOrder {
         return versions.getOrDefault(valueOf(operation), 0);
     }
 
-    private static boolean mayWrite(Operation operation) {
+    static boolean mayWrite(Operation operation) {
         return !operation.isRead() && !operation.result().equals(new Result.Count(0));
     }
 
-    private static Result valueOf(Operation operation) {
+    static Result valueOf(Operation operation) {
         return switch (operation.call()) {
             case Call.Set set -> new Result.Text(set.value());
             case Call.SetWithTtl set -> new Result.Text(set.value());

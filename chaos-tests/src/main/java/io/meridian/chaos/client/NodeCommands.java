@@ -7,7 +7,6 @@ import io.meridian.chaos.history.Position;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Meridian's own commands: consistency levels, session tokens, digests, and the replica lines of INFO. */
@@ -16,7 +15,7 @@ public final class NodeCommands {
 
     /** Sets the consistency level of this connection's reads. */
     public static void level(RespConnection connection, Level level) {
-        connection.require("MERIDIAN", "CONSISTENCY", level.name().toLowerCase(Locale.ROOT));
+        connection.require("MERIDIAN", "CONSISTENCY", level.setting());
     }
 
     /** The session token of this connection. */

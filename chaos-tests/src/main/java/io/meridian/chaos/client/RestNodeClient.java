@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 
 /** Stateless HTTP requests to one node. The session is the token that each response carries. */
 public final class RestNodeClient implements NodeClient {
@@ -80,7 +79,7 @@ public final class RestNodeClient implements NodeClient {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address + path))
                 .timeout(timeout)
                 .header("Authorization", "Bearer " + password)
-                .header("Meridian-Consistency", level.name().toLowerCase(Locale.ROOT))
+                .header("Meridian-Consistency", level.setting())
                 .POST(BodyPublishers.ofString(JSON.writeValueAsString(body)));
         if (!token.isEmpty()) {
             request.header(SYNC_TOKEN, token);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.cluster;
 
+import io.meridian.chaos.history.Place;
 import io.meridian.chaos.network.Address;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,16 @@ public interface Cluster extends AutoCloseable {
     record Exit(int status, String output) {}
 
     ClusterLayout layout();
+
+    /** The edge nodes. They are not in the layout, but are started, stopped and reached by name like other nodes. */
+    default List<String> edges() {
+        return List.of();
+    }
+
+    /** Where a client of this node is. Edges have no region. */
+    default Place placeOf(String node) {
+        return new Place(edges().contains(node) ? "" : layout().regionOf(node), node);
+    }
 
     /** Starts every node, without waiting for it to answer. */
     void start();

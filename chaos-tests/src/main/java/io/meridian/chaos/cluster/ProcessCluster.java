@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -31,20 +32,32 @@ public final class ProcessCluster implements Cluster {
     private final ClusterLayout layout;
     private final Path launcher;
     private final Path folder;
+    private final Map<String, NodeConfiguration> configurations = new LinkedHashMap<>();
+    /** Includes the edges. */
     private final Map<String, Node> nodes = new LinkedHashMap<>();
+
+    private final List<String> edges = new ArrayList<>();
     private final List<String> unexpected = new ArrayList<>();
     private final Thread shutdownHook = new Thread(this::killAll, "process-cluster-closer");
     private final OrphanReaper orphans;
     private final Infrastructure infrastructure;
 
     private static final class Node {
-        private final NodeConfiguration configuration;
+        /** The launcher's arguments. */
+        private final List<String> arguments;
+
+        private final Address resp;
+        private final Address rest;
+        private final Address admin;
         private final Path log;
         private @Nullable Process process;
         private State state = State.DOWN;
 
-        private Node(NodeConfiguration configuration, Path log) {
-            this.configuration = configuration;
+        private Node(List<String> arguments, Address resp, Address rest, Address admin, Path log) {
+            this.arguments = arguments;
+            this.resp = resp;
+            this.rest = rest;
+            this.admin = admin;
             this.log = log;
         }
     }
@@ -80,7 +93,10 @@ public final class ProcessCluster implements Cluster {
                     listen,
                     infrastructure.network().seenBy(name, peers));
             Files.writeString(configurationFile(name), configuration.yaml());
-            nodes.put(name, new Node(configuration, this.folder.resolve(name + ".log")));
+            configurations.put(name, configuration);
+            List<String> arguments =
+                    List.of("server", "--config", configurationFile(name).toString());
+            nodes.put(name, new Node(arguments, listen.resp(), listen.rest(), listen.admin(), logFile(name)));
         }
         Runtime.getRuntime().addShutdownHook(shutdownHook);
         this.orphans = OrphanReaper.watch(this.folder);
@@ -101,7 +117,7 @@ public final class ProcessCluster implements Cluster {
     public Map<String, Address> shareAddresses() throws IOException {
         Map<String, Address> real = new LinkedHashMap<>();
         Map<String, Address> shared = new LinkedHashMap<>();
-        nodes.forEach((name, node) -> real.put(name, node.configuration.listen().peer()));
+        layout.nodes().forEach(name -> real.put(name, peer(name)));
         real.forEach((name, peer) -> shared.put(name, new Address(PROXY_HOST, peer.port())));
         for (String name : layout.nodes()) {
             String own = "127.0.1." + (1 + layout.nodes().indexOf(name));
@@ -125,7 +141,7 @@ public final class ProcessCluster implements Cluster {
         Map<String, Address> consoles = new LinkedHashMap<>();
         for (String name : layout.nodes()) {
             Address console = FreePorts.next();
-            Files.writeString(configurationFile(name), node(name).configuration.yaml(console, settings));
+            Files.writeString(configurationFile(name), configuration(name).yaml(console, settings));
             consoles.put(name, console);
         }
         return consoles;
@@ -140,9 +156,39 @@ public final class ProcessCluster implements Cluster {
         Map<String, Address> ports = new LinkedHashMap<>();
         layout.nodes().forEach(name -> ports.put(name, FreePorts.next()));
         for (String name : layout.nodes()) {
-            Files.writeString(configurationFile(name), node(name).configuration.yaml(ports));
+            Files.writeString(configurationFile(name), configuration(name).yaml(ports));
         }
         return ports;
+    }
+
+    /** Adds an edge without starting it. It reaches its origins, in this order of preference, through the network. */
+    public void addEdge(String name, List<String> origins) throws IOException {
+        Address resp = FreePorts.next();
+        Address rest = FreePorts.next();
+        Address admin = FreePorts.next();
+        String options = "edge --name %s --bind %s --resp-port %d --rest-port %d --admin-port %d --cache-size 32MiB"
+                .formatted(name, resp.host(), resp.port(), rest.port(), admin.port());
+        List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
+        Map<String, Address> real = new LinkedHashMap<>();
+        origins.forEach(origin -> real.put(origin, resp(origin)));
+        for (Address proxy : infrastructure.network().seenBy(name, real).values()) {
+            arguments.addAll(List.of("--origin", "redis://" + proxy));
+        }
+        nodes.put(name, new Node(arguments, resp, rest, admin, logFile(name)));
+        edges.add(name);
+    }
+
+    @Override
+    public List<String> edges() {
+        return List.copyOf(edges);
+    }
+
+    private NodeConfiguration configuration(String node) {
+        return Objects.requireNonNull(configurations.get(node), node);
+    }
+
+    private Path logFile(String node) {
+        return folder.resolve(node + ".log");
     }
 
     private Path hostsFile(String node) {
@@ -182,11 +228,9 @@ public final class ProcessCluster implements Cluster {
         Node node = node(name);
         require(node, State.DOWN, name);
         try {
-            ProcessBuilder builder = new ProcessBuilder(
-                            launcherOf(name),
-                            "server",
-                            "--config",
-                            configurationFile(name).toString())
+            List<String> command = new ArrayList<>(List.of(launcherOf(name)));
+            command.addAll(node.arguments);
+            ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(node.log.toFile()));
             environment(builder.environment());
@@ -194,7 +238,12 @@ public final class ProcessCluster implements Cluster {
                 builder.environment()
                         .merge("MERIDIAN_JAVA_OPTS", " -Djdk.net.hosts.file=" + hostsFile(name), String::concat);
             }
-            infrastructure.clocks().map(clocks -> clocks.environment(name)).ifPresent(builder.environment()::putAll);
+            if (!edges.contains(name)) {
+                infrastructure
+                        .clocks()
+                        .map(clocks -> clocks.environment(name))
+                        .ifPresent(builder.environment()::putAll);
+            }
             node.process = builder.start();
             orphans.add(node.process.pid());
             node.process.getOutputStream().close();
@@ -326,22 +375,22 @@ public final class ProcessCluster implements Cluster {
 
     @Override
     public Address resp(String name) {
-        return node(name).configuration.listen().resp();
+        return node(name).resp;
     }
 
     @Override
     public Address rest(String name) {
-        return node(name).configuration.listen().rest();
+        return node(name).rest;
     }
 
     /** The address of the admin API. */
     public Address admin(String name) {
-        return node(name).configuration.listen().admin();
+        return node(name).admin;
     }
 
     /** The node's real peer address, bypassing the proxies. */
     public Address peer(String name) {
-        return node(name).configuration.listen().peer();
+        return configuration(name).listen().peer();
     }
 
     /** The process of a node that is not down. */

@@ -28,7 +28,7 @@ public record ActiveFault(
     }
 
     /** A fault that can be healed at any time. */
-    ActiveFault(String victims, Set<String> unavailable, Set<String> owned, Duration duration, Runnable heal) {
+    public ActiveFault(String victims, Set<String> unavailable, Set<String> owned, Duration duration, Runnable heal) {
         this(victims, unavailable, owned, duration, () -> true, heal);
     }
 

@@ -72,6 +72,12 @@ public final class Network implements AutoCloseable {
         proxies.forEach(TcpProxy::closeConnections);
     }
 
+    /** Closes the connections that were opened along these routes. */
+    public synchronized void closeConnections(Collection<Route> routes) {
+        List<Link> chosen = routes.stream().map(this::link).toList();
+        proxies.stream().filter(proxy -> chosen.contains(proxy.outbound())).forEach(TcpProxy::closeConnections);
+    }
+
     public void setSpeed(Collection<Route> routes, LinkSpeed speed) {
         routes.forEach(route -> link(route).speed(speed));
     }

@@ -37,6 +37,11 @@ final class TcpProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
+    /** The link from the callers to the target. */
+    Link outbound() {
+        return outbound;
+    }
+
     private void accept() {
         while (!listener.isClosed()) {
             try {

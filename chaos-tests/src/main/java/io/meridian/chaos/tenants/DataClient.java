@@ -75,7 +75,11 @@ final class DataClient implements AutoCloseable {
         if (random.nextBoolean()) {
             var _ = write(tenant, node, token);
         } else {
-            var _ = read(tenant.number(), node, token, Tenants.oneOf(List.of(Level.values()), random));
+            var _ = read(
+                    tenant.number(),
+                    node,
+                    token,
+                    Tenants.oneOf(List.of(Level.LINEARIZABLE, Level.SESSION, Level.EVENTUAL), random));
         }
     }
 

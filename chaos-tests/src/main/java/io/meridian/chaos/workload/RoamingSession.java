@@ -38,6 +38,9 @@ final class RoamingSession {
     /** One in this many connections goes to a random region, the rest to the client's own. */
     private static final int CONNECTIONS_PER_RANDOM_REGION = 4;
 
+    /** If there are edges, one in this many connections still goes to a node of the cluster. */
+    private static final int CONNECTIONS_PER_DIRECT = 4;
+
     /** One in this many reads asks for the index at which it was served. */
     private static final int READS_PER_INDEX = 3;
 
@@ -92,15 +95,22 @@ final class RoamingSession {
         return client != null || connect();
     }
 
-    private boolean connect() {
-        List<String> nodes = random.nextInt(CONNECTIONS_PER_RANDOM_REGION) == 0
+    private List<String> drawCandidates() {
+        if (!cluster.edges().isEmpty() && random.nextInt(CONNECTIONS_PER_DIRECT) != 0) {
+            return cluster.edges();
+        }
+        return random.nextInt(CONNECTIONS_PER_RANDOM_REGION) == 0
                 ? cluster.layout().nodes()
                 : cluster.layout().nodesOf(region);
+    }
+
+    private boolean connect() {
+        List<String> nodes = drawCandidates();
         String node = nodes.get(random.nextInt(nodes.size()));
         try {
             NodeClient opened = connector.open(cluster, node, timeout, random);
             client = opened;
-            place = new Place(cluster.layout().regionOf(node), node);
+            place = cluster.placeOf(node);
             if (!token.isEmpty()) {
                 // The first read must be fresh with either timeout. With the short one, only the node ensures that.
                 Duration syncTimeout = random.nextBoolean() ? LONG_SYNC_TIMEOUT : SHORT_SYNC_TIMEOUT;
@@ -151,6 +161,10 @@ final class RoamingSession {
     }
 
     private Level anyLevel() {
+        if (!cluster.edges().isEmpty()) {
+            List<Level> all = List.of(Level.values());
+            return all.get(random.nextInt(all.size()));
+        }
         int dice = random.nextInt(100);
         if (dice < 40) {
             return Level.LINEARIZABLE;
@@ -175,6 +189,15 @@ final class RoamingSession {
 
     /** Sends these calls as a pipeline, and records their outcomes. */
     List<Operation> pipeline(List<Step> steps) {
+        return pipeline(steps, true);
+    }
+
+    /**
+     * Like {@link #pipeline(List)}, optionally without fetching the token afterwards.
+     *
+     * <p>Asking an edge for the token may involve its origin, which would hide an edge that loses track of the session.
+     */
+    List<Operation> pipeline(List<Step> steps, boolean fetchesToken) {
         List<Recorder.Pending> pending = new ArrayList<>();
         List<List<String>> commands = new ArrayList<>();
         for (Step step : steps) {
@@ -190,7 +213,7 @@ final class RoamingSession {
             restOperations.addAndGet(
                     (int) completed.stream().filter(Operation::isOk).count());
         }
-        updateToken(pending.getLast(), completed);
+        updateToken(pending.getLast(), completed, fetchesToken);
         return completed;
     }
 
@@ -204,7 +227,7 @@ final class RoamingSession {
                         .getLast()
                 : multi;
         Operation completed = Exchange.complete(pending, call, answer);
-        updateToken(pending, List.of(completed));
+        updateToken(pending, List.of(completed), true);
         if (!completed.isOk() && !completed.result().equals(Exchange.ABORTED)) {
             // MULTI may still be open.
             disconnect();
@@ -219,11 +242,11 @@ final class RoamingSession {
     }
 
     /** Updates the token. Disconnects after an unknown outcome, because the next call might get the late reply. */
-    private void updateToken(Recorder.Pending last, List<Operation> completed) {
+    private void updateToken(Recorder.Pending last, List<Operation> completed, boolean fetchesToken) {
         isTokenStale |= completed.stream().anyMatch(Operation::isOk);
         if (completed.stream().anyMatch(Operation::isUnknown)) {
             disconnect();
-        } else if (isTokenStale) {
+        } else if (isTokenStale && fetchesToken) {
             Operation newest = completed.getLast();
             if (newest.isOk() && newest.isRead() && random.nextInt(READS_PER_INDEX) == 0) {
                 last.recordPosition(client().lastReadPosition());

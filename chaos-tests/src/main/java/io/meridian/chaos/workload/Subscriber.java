@@ -92,7 +92,7 @@ final class Subscriber {
 
     private void listen(RespConnection opened, String node) {
         connections++;
-        Place place = new Place(cluster.layout().regionOf(node), node);
+        Place place = cluster.placeOf(node);
         Call subscribe = new Call.Subscribe();
         Recorder.Pending pending = begin(subscribe, place);
         Answer answer = opened.pipeline(List.of(List.of("SUBSCRIBE", Publishers.CHANNEL)))
@@ -108,7 +108,8 @@ final class Subscriber {
             // The message text and the counter.
             List<String> elements =
                     new ArrayList<>(List.of(fields.getLast().toString().split(":", 2)));
-            if (random.nextInt(MESSAGES_PER_READ) == 0) {
+            // At an edge, a message may overtake the invalidation of the counter, which has another connection.
+            if (random.nextInt(MESSAGES_PER_READ) == 0 && !cluster.edges().contains(node)) {
                 elements.addAll(read(node));
             }
             received.ok(new Result.Elements(elements), 0);

@@ -46,6 +46,7 @@ public final class Workload {
 
     private static final int FINAL_READ_TRIES = 9;
     private static final int CONSUMERS_PER_REGION = 2;
+    private static final int POLLERS_PER_EDGE = 3;
 
     /** Half of the consumers use the reply timeout divided by this, and so disconnect while blocked. */
     private static final int SHORT_TIMEOUT_DIVISOR = 8;
@@ -77,6 +78,9 @@ public final class Workload {
         activities.addAll(Collections.nCopies(2, new ExpiringKeys()));
         activities.addAll(List.of(new Producers(), new LockHolders(), new RateLimitedCalls(), new Publishers()));
         cluster.infrastructure().builds().ifPresent(builds -> activities.add(new NewCommands(keys, builds)));
+        if (!cluster.edges().isEmpty()) {
+            activities.addAll(Collections.nCopies(2, new Rereads(keys)));
+        }
         return activities;
     }
 
@@ -101,7 +105,13 @@ public final class Workload {
                 add(region, List.of(consumer), timeout);
                 consumer = new Consumers(List.of(JobQueue.SHARED, JobQueue.KEPT));
             }
-            addSubscriber(region);
+            addSubscriber(cluster.layout().nodesOf(region));
+        }
+        for (String edge : cluster.edges()) {
+            addSubscriber(List.of(edge));
+            for (int i = 0; i < POLLERS_PER_EDGE; i++) {
+                add(cluster.layout().home(), List.of(new Polling(keys)), settings.replyTimeout());
+            }
         }
         threads.forEach(Thread::start);
     }
@@ -115,9 +125,8 @@ public final class Workload {
         addThread(client::run);
     }
 
-    private void addSubscriber(String region) {
+    private void addSubscriber(List<String> nodes) {
         int process = threads.size();
-        List<String> nodes = cluster.layout().nodesOf(region);
         Subscriber subscriber = new Subscriber(
                 process, nodes, cluster, connector, recorder, settings.replyTimeout(), random(process), stop);
         subscribers.add(subscriber);
