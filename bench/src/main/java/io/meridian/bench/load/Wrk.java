@@ -3,15 +3,21 @@ package io.meridian.bench.load;
 
 import io.meridian.bench.client.Target;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Runs wrk, which sends GETs over HTTP keep-alive connections. */
 public final class Wrk {
@@ -19,13 +25,23 @@ public final class Wrk {
     private static final Pattern RATE = Pattern.compile("Requests/sec: +([0-9.]+)");
     private static final Pattern PERCENTILE = Pattern.compile("(?m)^ +(\\d+)% +([0-9.]+)(us|ms|s|m)");
 
+    /** In a path or body, each occurrence is replaced by a random key. */
+    private static final String ANY_KEY = "ANYKEY";
+
+    private static final Pattern VALUE = Pattern.compile("\"(result|f\\d+)\":\"");
+
     /** How the commands are sent. */
     public enum Form {
         SINGLE("http", 1),
         /** One command per request, over TLS; the certificate is not verified. */
         TLS("https", 1),
-        /** Sixteen commands per request. */
-        PIPELINE("http", 16);
+        PIPELINE("http", 16),
+        /** The pipeline that GraphQL is compared with. */
+        PIPELINE_OF_TEN("http", 10),
+        /** One query document for all requests, with the keys as variables. */
+        GRAPHQL("http", 10),
+        /** The keys are literals, so each request has another document. */
+        GRAPHQL_LITERALS("http", 10);
 
         private final String scheme;
         private final int commands;
@@ -33,6 +49,37 @@ public final class Wrk {
         Form(String scheme, int commands) {
             this.scheme = scheme;
             this.commands = commands;
+        }
+
+        private String path() {
+            return switch (this) {
+                case SINGLE, TLS -> "/get/" + ANY_KEY;
+                case PIPELINE, PIPELINE_OF_TEN -> "/pipeline";
+                case GRAPHQL, GRAPHQL_LITERALS -> "/graphql";
+            };
+        }
+
+        /** The JSON to post; empty for a GET request. */
+        private String body() {
+            return switch (this) {
+                case SINGLE, TLS -> "";
+                case PIPELINE, PIPELINE_OF_TEN -> "[" + forEachCommand("[\"GET\",\"" + ANY_KEY + "\"]") + "]";
+                case GRAPHQL ->
+                    "{\"query\":\"query(%s){%s}\",\"variables\":{%s}}"
+                            .formatted(
+                                    forEachCommand("$k#:String!"),
+                                    forEachCommand("f#:redisGet(key:$k#)"),
+                                    forEachCommand("\"k#\":\"" + ANY_KEY + "\""));
+                case GRAPHQL_LITERALS ->
+                    "{\"query\":\"{" + forEachCommand("f#:redisGet(key:\\\"" + ANY_KEY + "\\\")") + "}\"}";
+            };
+        }
+
+        /** Repeats the text with commas, and with the command's number in place of each {@code #}. */
+        private String forEachCommand(String text) {
+            return IntStream.range(0, commands)
+                    .mapToObj(i -> text.replace("#", Integer.toString(i)))
+                    .collect(Collectors.joining(","));
         }
     }
 
@@ -50,6 +97,9 @@ public final class Wrk {
     public static Result run(int port, String token, Shape shape, Duration time, Path folder)
             throws IOException, InterruptedException {
         Form form = shape.form();
+        if (form.commands > 1) {
+            requireValues(port, token, form);
+        }
         Path script = folder.resolve("get.lua");
         Files.writeString(script, script(form, shape.keys()));
         Process process = new ProcessBuilder(List.of(
@@ -82,21 +132,44 @@ public final class Wrk {
         }
     }
 
+    /** Checks one response: wrk sees only the status, which is 200 even if all commands of a request fail. */
+    private static void requireValues(int port, String token, Form form) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + Target.HOST + ":" + port + form.path()))
+                .timeout(Duration.ofSeconds(30))
+                .header("Authorization", "Bearer " + token)
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(form.body().replace(ANY_KEY, Payloads.key(0))))
+                .build();
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            String response = client.send(request, BodyHandlers.ofString()).body();
+            if (VALUE.matcher(response).results().count() != form.commands) {
+                throw new IOException(
+                        "%s did not return %d values: %s".formatted(form.path(), form.commands, response));
+            }
+        }
+    }
+
     /** The Lua script that makes wrk request random existing keys. */
     static String script(Form form, long keys) {
-        String get = "[\"GET\",\"' .. key() .. '\"]";
-        String request = form == Form.PIPELINE
-                ? "'POST', '/pipeline', nil, '[" + String.join(",", Collections.nCopies(form.commands, get)) + "]'"
-                : "'GET', '/get/' .. key()";
         return """
             local random = math.random
             local function key()
               return string.format("key:%%012d", random(0, %d))
             end
+            local function filled(text)
+              return (text:gsub("%s", key))
+            end
+            local path, body = "%s", [==[%s]==]
             local requests = {}
             init = function() -- the Host header is set only once init runs
               for i = 1, %d do
-                requests[i] = wrk.format(%s)
+                if body == "" then
+                  requests[i] = wrk.format("GET", filled(path))
+                else
+                  wrk.headers["Content-Type"] = "application/json"
+                  requests[i] = wrk.format("POST", path, nil, filled(body))
+                end
               end
             end
             local at = 0
@@ -104,7 +177,7 @@ public final class Wrk {
               at = at %% #requests + 1
               return requests[at]
             end
-            """.formatted(keys - 1, 20_000 / form.commands, request);
+            """.formatted(keys - 1, ANY_KEY, form.path(), form.body(), 20_000 / form.commands);
     }
 
     static Result parse(String output) throws IOException {

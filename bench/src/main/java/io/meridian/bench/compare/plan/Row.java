@@ -63,6 +63,14 @@ public enum Row {
             "rest-p16",
             "GET in a REST pipeline of 16, 50 keep-alive connections",
             Claim.atLeast(Load.REST_GET_PIPELINED.of(MERIDIAN), Load.GET_PIPELINED.of(MERIDIAN), 0.6, 0.8)),
+    GRAPHQL(
+            "graphql",
+            "ten fields in one GraphQL query, keys as variables, 50 keep-alive connections",
+            Claim.atLeast(Load.GRAPHQL.of(MERIDIAN), Load.REST_GET_TEN.of(MERIDIAN), 0.5, 0.8)),
+    GRAPHQL_LITERALS(
+            "graphql-literals",
+            "ten fields in one GraphQL query, keys as literals, 50 keep-alive connections",
+            Claim.atLeast(Load.GRAPHQL_LITERALS.of(MERIDIAN), Load.REST_GET_TEN.of(MERIDIAN), 0.5, 0.8)),
     GET_TLS(
             "get-tls",
             "GET over TLS, 50 connections",

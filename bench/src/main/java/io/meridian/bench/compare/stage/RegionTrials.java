@@ -74,9 +74,12 @@ final class RegionTrials {
         factories.put(Load.MIXED_PIPELINED, (leader, _, _) -> pipeline(leader, List.of(Verb.SET, Verb.GET)));
         factories.put(Load.SET_ALONE, (leader, _, _) -> time -> singleClient(leader.target(), time));
         factories.put(Load.BLPOP, (leader, _, _) -> time -> BlockedPop.run(leader.target(), StopCondition.after(time)));
-        factories.put(Load.REST_GET, (leader, folder, plan) -> rest(leader, Wrk.Form.SINGLE, folder, plan));
-        factories.put(Load.REST_GET_PIPELINED, (leader, folder, plan) -> rest(leader, Wrk.Form.PIPELINE, folder, plan));
-        factories.put(Load.REST_GET_TLS, (leader, folder, plan) -> rest(leader, Wrk.Form.TLS, folder, plan));
+        factories.put(Load.REST_GET, rest(Wrk.Form.SINGLE));
+        factories.put(Load.REST_GET_PIPELINED, rest(Wrk.Form.PIPELINE));
+        factories.put(Load.REST_GET_TEN, rest(Wrk.Form.PIPELINE_OF_TEN));
+        factories.put(Load.GRAPHQL, rest(Wrk.Form.GRAPHQL));
+        factories.put(Load.GRAPHQL_LITERALS, rest(Wrk.Form.GRAPHQL_LITERALS));
+        factories.put(Load.REST_GET_TLS, rest(Wrk.Form.TLS));
         Request get = Load.GET.request().orElseThrow();
         factories.put(
                 Load.GET_TLS,
@@ -117,14 +120,13 @@ final class RegionTrials {
         }
     }
 
-    private static Trial rest(MeridianRegion.Node leader, Wrk.Form form, Path folder, Plan plan) {
-        String token = leader.target().token();
-        return new Fastest(plan.threads().stream()
+    private static Factory rest(Wrk.Form form) {
+        return (leader, folder, plan) -> new Fastest(plan.threads().stream()
                 .map(threads -> {
                     Wrk.Shape shape = new Wrk.Shape(form, Workload.CLIENTS, Workload.KEYS, threads);
                     return new LabelledTrial(
                             LabelledTrial.threads(threads),
-                            time -> Wrk.run(leader.restPort(), token, shape, time, folder));
+                            time -> Wrk.run(leader.restPort(), leader.target().token(), shape, time, folder));
                 })
                 .toList());
     }

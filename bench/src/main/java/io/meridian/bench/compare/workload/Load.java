@@ -20,6 +20,9 @@ public enum Load {
     GET_LINEARIZABLE("linearizable GET or range, 50 clients", Requests.GET.linearizable()),
     REST_GET("REST GET, 50 connections", Unit.PER_SECOND),
     REST_GET_PIPELINED("GET in a REST pipeline of 16, 50 connections", Unit.PER_SECOND),
+    REST_GET_TEN("GET in a REST pipeline of 10, 50 connections", Unit.PER_SECOND),
+    GRAPHQL("field in a GraphQL query of 10, keys as variables, 50 connections", Unit.PER_SECOND),
+    GRAPHQL_LITERALS("field in a GraphQL query of 10, keys as literals, 50 connections", Unit.PER_SECOND),
     GET_TLS("GET over TLS, 50 connections", Unit.PER_SECOND),
     REST_GET_TLS("REST GET over TLS, 50 connections", Unit.PER_SECOND),
     VISIBLE("delay until a learner shows a single write, p99", Unit.MILLIS),
@@ -113,7 +116,10 @@ public enum Load {
 
     /** Whether wrk generates this load, over HTTP. */
     public boolean isOverRest() {
-        return this == REST_GET || this == REST_GET_PIPELINED || this == REST_GET_TLS;
+        return switch (this) {
+            case REST_GET, REST_GET_PIPELINED, REST_GET_TEN, GRAPHQL, GRAPHQL_LITERALS, REST_GET_TLS -> true;
+            default -> false;
+        };
     }
 
     public String title() {
