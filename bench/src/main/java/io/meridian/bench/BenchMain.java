@@ -2,6 +2,7 @@
 package io.meridian.bench;
 
 import io.meridian.bench.compare.CompareCommand;
+import io.meridian.bench.edge.EdgeCommand;
 import io.meridian.bench.geo.GeoCommand;
 import io.meridian.bench.groups.GroupsCommand;
 import io.meridian.bench.jmh.JmhCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
             TenantsCommand.class,
             QueueCommand.class,
             TopicsCommand.class,
+            EdgeCommand.class,
             JmhCommand.class
         })
 public final class BenchMain implements Runnable {
@@ -63,6 +65,7 @@ public final class BenchMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants, queue, topics or jmh");
+                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants, queue, topics, "
+                        + "edge or jmh");
     }
 }

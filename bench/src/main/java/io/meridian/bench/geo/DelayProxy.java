@@ -23,6 +23,9 @@ final class DelayProxy implements AutoCloseable {
     /** Far more than senders keep in flight, because a full queue would add to the delay. */
     private static final int CHUNKS_MAX = 4096;
 
+    /** An edge opens a connection for each of its clients, hundreds at once. */
+    private static final int BACKLOG = 1024;
+
     private final ServerSocket listener;
     private final int targetPort;
     private final long oneWayNanos;
@@ -45,7 +48,7 @@ final class DelayProxy implements AutoCloseable {
         this.targetPort = targetPort;
         this.oneWayNanos = oneWay.toNanos();
         try {
-            listener = new ServerSocket(Ports.next(), 0, InetAddress.getLoopbackAddress());
+            listener = new ServerSocket(Ports.next(), BACKLOG, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

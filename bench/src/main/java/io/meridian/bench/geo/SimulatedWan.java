@@ -10,8 +10,10 @@ import java.util.Objects;
 import java.util.Set;
 
 /** A simulated WAN between three regions: one delaying proxy from each region to each remote node. Not thread-safe. */
-final class SimulatedWan implements MeridianRegion.Network, AutoCloseable {
-    private static final String SECOND = "second";
+public final class SimulatedWan implements MeridianRegion.Network, AutoCloseable {
+    /** The region nearest to home. */
+    public static final String SECOND = "second";
+
     private static final String THIRD = "third";
     /** The regions other than home. */
     static final List<String> FAR = List.of(SECOND, THIRD);
@@ -25,7 +27,7 @@ final class SimulatedWan implements MeridianRegion.Network, AutoCloseable {
 
     private final Map<Route, DelayProxy> proxies = new HashMap<>();
 
-    static int roundTripMillis(String one, String other) {
+    public static int roundTripMillis(String one, String other) {
         return Objects.requireNonNull(ROUND_TRIP_MILLIS.get(Set.of(one, other)));
     }
 

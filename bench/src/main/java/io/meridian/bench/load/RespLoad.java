@@ -93,7 +93,7 @@ public final class RespLoad {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             channel.connect(target.address());
             if (!target.token().isEmpty()) {
-                authenticate(target);
+                channel.write(ByteBuffer.wrap(ReplyCounter.encode("AUTH", target.user(), target.token())));
             }
             List<byte[]> commands = new ArrayList<>();
             int length = 0;
@@ -107,8 +107,7 @@ public final class RespLoad {
             commands.forEach(out::put);
         }
 
-        private void authenticate(Target target) throws IOException {
-            channel.write(ByteBuffer.wrap(ReplyCounter.encode("AUTH", target.user(), target.token())));
+        private void awaitLogin() throws IOException {
             ByteBuffer reply = ByteBuffer.allocate(512);
             ReplyCounter counter = new ReplyCounter();
             while (counter.replies() == 0) {
@@ -204,8 +203,13 @@ public final class RespLoad {
         List<Connection> connections = new ArrayList<>();
         try (Selector selector = Selector.open()) {
             for (int i = 0; i < shape.connections; i++) {
-                Connection connection = new Connection(target);
-                connections.add(connection);
+                connections.add(new Connection(target));
+            }
+            // The logins overlap, because each takes a round trip to the origin at an edge.
+            for (Connection connection : connections) {
+                if (!target.token().isEmpty()) {
+                    connection.awaitLogin();
+                }
                 connection.channel.configureBlocking(false);
             }
             started = System.nanoTime();

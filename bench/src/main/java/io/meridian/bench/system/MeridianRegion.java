@@ -183,6 +183,16 @@ public final class MeridianRegion implements AutoCloseable {
                 new MeridianRegion(launcher, folder.toAbsolutePath(), javaOpts, List.copyOf(nodes), network), false);
     }
 
+    /** Starts the home region and another one with a single learner, connected by the given network. */
+    public static MeridianRegion startWithLearner(
+            String other, Network network, Path launcher, Path folder, String javaOpts)
+            throws IOException, InterruptedException {
+        List<Node> nodes = new ArrayList<>(newNodes(HOME, VOTERS));
+        nodes.addAll(newNodes(other, 1));
+        return start(
+                new MeridianRegion(launcher, folder.toAbsolutePath(), javaOpts, List.copyOf(nodes), network), false);
+    }
+
     /** Starts only the home region, with several groups of three voters; {@link #leader} refers to the first group. */
     public static MeridianRegion startWithGroups(int nodes, int groups, Path launcher, Path folder, String javaOpts)
             throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.meridian.bench.tenants;
 
 import io.meridian.bench.docs.Relation;
 import io.meridian.bench.docs.Samples;
+import io.meridian.bench.load.Workers;
 import io.meridian.bench.machine.ThreadTimes;
 import io.meridian.bench.system.HeapProbe;
 import java.io.IOException;

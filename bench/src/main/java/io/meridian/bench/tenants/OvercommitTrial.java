@@ -4,6 +4,7 @@ package io.meridian.bench.tenants;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.docs.Relation;
 import io.meridian.bench.docs.Samples;
+import io.meridian.bench.load.Workers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

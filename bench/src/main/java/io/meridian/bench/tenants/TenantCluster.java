@@ -3,6 +3,7 @@ package io.meridian.bench.tenants;
 
 import io.meridian.bench.client.Http;
 import io.meridian.bench.client.RespClient;
+import io.meridian.bench.load.Workers;
 import io.meridian.bench.system.Await;
 import io.meridian.bench.system.MeridianRegion;
 import io.meridian.bench.system.MeridianRegion.Node;

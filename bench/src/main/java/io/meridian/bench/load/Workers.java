@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.bench.tenants;
+package io.meridian.bench.load;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,16 +10,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Runs numbered tasks on several threads. */
-final class Workers {
+public final class Workers {
     /** The task with a given number. */
-    interface Task {
+    public interface Task {
         void run(int number) throws IOException, InterruptedException;
     }
 
     private Workers() {}
 
     /** Runs the tasks 0 to {@code count - 1}. After a failure no further one starts, and the first is rethrown. */
-    static void run(int threads, int count, Task task) throws IOException, InterruptedException {
+    public static void run(int threads, int count, Task task) throws IOException, InterruptedException {
         AtomicInteger next = new AtomicInteger();
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         List<Thread> workers = new ArrayList<>();

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.edge;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * What all trials of a run share.
+ *
+ * @param launcher the distribution's {@code bin/meridian}
+ * @param folder has the servers' files
+ * @param keys the number of keys in the trials of hits and of the hit rate
+ * @param turn how long one load of hits runs on one system
+ * @param warmUp the longest warm-up of one system
+ * @param writes the number of timed invalidations
+ * @param zipf how long the hit rate is measured, after half as long for filling the caches
+ */
+record Setup(
+        Path launcher,
+        Path folder,
+        String javaOpts,
+        int keys,
+        int cacheMebibytes,
+        int rounds,
+        Duration turn,
+        Duration warmUp,
+        int writes,
+        Duration zipf) {}
