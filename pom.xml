@@ -268,6 +268,12 @@
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>1.7.0</version>
       </dependency>
+      <!-- Caffeine, gRPC and Guava each ask for another version. -->
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${errorprone.version}</version>
+      </dependency>
       <!-- Caffeine: the edge node's cache. -->
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
