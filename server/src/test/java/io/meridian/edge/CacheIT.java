@@ -149,6 +149,18 @@ class CacheIT {
     }
 
     @Test
+    void aRespClientThatOnlyWritesInvalidatesWithoutALinkOfItsOwn() {
+        try (EdgeFixture edge = EdgeFixture.start(cluster.resp("us-1"));
+                Rest rest = edge.rest(TOKEN);
+                Client writer = edge.client(TOKEN)) {
+            await(rest, "GET peak", "hit null");
+            writer.run("SET peak Denali");
+            assertThat(read(rest, "GET peak", Map.of())).isEqualTo("miss \"Denali\"");
+            assertThat(edge.value(EdgeGauge.LINKS)).isEqualTo(1);
+        }
+    }
+
+    @Test
     void aLinkLeavesASilentOrigin() {
         try (EdgeFixture edge = EdgeFixture.start(cluster.resp("eu-1"), cluster.resp("us-1"));
                 Rest rest = edge.rest(TOKEN);

@@ -11,6 +11,7 @@ import io.meridian.metadata.Consistency;
 import io.meridian.router.edge.protocol.SessionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ final class ConnectionState {
     private @Nullable Args login;
     private boolean isAuthenticated;
     private int databaseId = -1;
+    // False from a login until the origin's next report.
+    private boolean isDatabaseKnown;
     private int protocol = 2;
     private int selected;
     private String name = "";
@@ -73,6 +76,7 @@ final class ConnectionState {
         if (auth != null) {
             login = auth;
             credential = credentialOf(auth);
+            isDatabaseKnown = false;
             chosenLevel = null;
             reportedLevel = null;
         }
@@ -135,6 +139,7 @@ final class ConnectionState {
         credential = Credential.ANONYMOUS;
         login = null;
         isAuthenticated = false;
+        isDatabaseKnown = false;
         protocol = 2;
         selected = 0;
         name = "";
@@ -159,6 +164,7 @@ final class ConnectionState {
         }
         databaseId = report.databaseId();
         isAuthenticated = databaseId >= 0;
+        isDatabaseKnown = isAuthenticated;
         selected = report.selected();
         reportedLevel = report.level();
         position = report.token().equals(position.text()) ? position : Position.parse(report.token());
@@ -262,6 +268,11 @@ final class ConnectionState {
     /** Whether the client has sent no login, and no origin has reported on it. */
     boolean isNew() {
         return login == null && !isAuthenticated;
+    }
+
+    /** The id of the current login's database, once an origin has reported it. */
+    OptionalInt knownDatabaseId() {
+        return isDatabaseKnown ? OptionalInt.of(databaseId) : OptionalInt.empty();
     }
 
     /** The database that buffered input is charged to. Unauthenticated clients count as a configured one. */

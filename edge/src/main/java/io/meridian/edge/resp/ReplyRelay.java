@@ -229,7 +229,10 @@ final class ReplyRelay {
 
     private void invalidate(WrittenKeys keys) {
         if (!keys.isEmpty() && state.isAuthenticated()) {
-            services.cache().wrote(state.credential(), keys);
+            state.knownDatabaseId()
+                    .ifPresentOrElse(
+                            id -> services.cache().wrote(id, keys),
+                            () -> services.cache().wrote(state.credential(), keys));
         }
     }
 
