@@ -44,16 +44,12 @@ record EdgeFault(Kind kind, List<Edge> edges, Hits hits) implements Fault {
     public Optional<ActiveFault> inject(FaultContext context) {
         Edge edge = edges.get(context.random().nextInt(edges.size()));
         String victim = kind == Kind.KILL_ORIGIN ? edge.origins().getFirst() : edge.name();
-        if (!context.isEligible(victim)) {
+        if (!context.isEligible(victim) || (kind == Kind.KILL_EDGE && !hits.saveBeforeKill(victim))) {
             return Optional.empty();
         }
         return Optional.of(
                 switch (kind) {
-                    case KILL_EDGE -> {
-                        hits.saveBeforeKill(victim);
-                        yield kill(context, victim);
-                    }
-                    case KILL_ORIGIN -> kill(context, victim);
+                    case KILL_EDGE, KILL_ORIGIN -> kill(context, victim);
                     case PAUSE_EDGE -> pause(context, victim);
                     case CUT_EDGE, SILENCE_EDGE, DEAFEN_EDGE -> block(context, edge);
                     case DELAY_EDGE -> delay(context, edge);

@@ -73,19 +73,20 @@ public final class Edges {
     private Verdict awaitReady() {
         List<String> violations = new ArrayList<>();
         for (String edge : cluster.edges()) {
-            var _ = Await.until(READY_TIMEOUT, () -> !cluster.unexpectedExits().isEmpty() || passesWrites(edge));
-            if (!passesWrites(edge)) {
-                violations.add(edge + " passed no write on within " + READY_TIMEOUT);
+            var _ = Await.until(READY_TIMEOUT, () -> !cluster.unexpectedExits().isEmpty() || isReady(edge));
+            if (!isReady(edge)) {
+                violations.add(edge + " was not ready within " + READY_TIMEOUT);
             }
         }
         return Verdict.of(violations, "all edges reach an origin");
     }
 
-    private boolean passesWrites(String edge) {
+    /** Whether the edge passes a write on, and serves its metrics. */
+    private boolean isReady(String edge) {
         try (RespConnection connection =
                 RespConnection.open(cluster.resp(edge), cluster.layout().token(), REPLY_TIMEOUT)) {
             connection.require("SET", "ready", "yes");
-            return true;
+            return hits.isAnswering(edge);
         } catch (JedisException unavailable) {
             return false;
         }

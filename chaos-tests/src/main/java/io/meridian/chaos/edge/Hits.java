@@ -9,6 +9,7 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /** Counts the cache hits of each edge from its metrics, across restarts. Not thread-safe. */
@@ -23,16 +24,23 @@ final class Hits {
         this.cluster = cluster;
     }
 
-    void saveBeforeKill(String edge) {
-        ofKilledProcesses.put(edge, of(edge));
+    /** Returns false if the edge does not answer, so that a kill would lose its count. */
+    boolean saveBeforeKill(String edge) {
+        OptionalLong count = ofRunningProcess(edge);
+        count.ifPresent(hits -> ofKilledProcesses.merge(edge, hits, Long::sum));
+        return count.isPresent();
+    }
+
+    boolean isAnswering(String edge) {
+        return ofRunningProcess(edge).isPresent();
     }
 
     /** The hits so far. A process that does not answer adds none. */
     long of(String edge) {
-        return ofKilledProcesses.getOrDefault(edge, 0L) + ofRunningProcess(edge);
+        return ofKilledProcesses.getOrDefault(edge, 0L) + ofRunningProcess(edge).orElse(0);
     }
 
-    private long ofRunningProcess(String edge) {
+    private OptionalLong ofRunningProcess(String edge) {
         try {
             URLConnection connection = URI.create("http://" + cluster.admin(edge) + "/metrics")
                     .toURL()
@@ -43,10 +51,10 @@ final class Hits {
                 return METRIC.matcher(new String(body.readAllBytes(), StandardCharsets.UTF_8))
                         .results()
                         .mapToLong(line -> (long) Double.parseDouble(line.group(1)))
-                        .sum();
+                        .findFirst();
             }
-        } catch (IOException starting) {
-            return 0;
+        } catch (IOException startingOrBusy) {
+            return OptionalLong.empty();
         }
     }
 }
