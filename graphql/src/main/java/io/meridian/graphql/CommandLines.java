@@ -80,7 +80,7 @@ final class CommandLines {
         } else if (command.spec().has(Flag.NEEDS_CONNECTION)) {
             throw invalid(selection, RestErrors.notAllowedInRest(line.textAt(0)));
         } else if (operation.kind() == Operation.Kind.QUERY && !Fields.isQuery(command)) {
-            throw invalid(selection, command.spec().name() + " is not a read: send it in a mutation");
+            throw invalid(selection, command.spec().name() + " is not a read; send it in a mutation");
         }
     }
 
@@ -138,6 +138,6 @@ final class CommandLines {
     }
 
     private static InvalidRequestException invalid(Selection selection, String reason) {
-        return new InvalidRequestException(Code.BAD_USER_INPUT, "field " + selection.key() + ": " + reason);
+        return new InvalidRequestException(Code.BAD_USER_INPUT, "field '" + selection.key() + "': " + reason);
     }
 }

@@ -87,14 +87,14 @@ public final class GraphqlApi implements Dialect {
                 database, template.text(), () -> background.supply(database, () -> compileForReuse(template)));
         if (compiled.state() == Future.State.SUCCESS && compiled.resultNow().isPresent()) {
             return CompletableFuture.completedFuture(
-                    translator.withCompiled(compiled.resultNow().get()));
+                    translator.translateCached(compiled.resultNow().get()));
         }
         // Queued work reaches the request only through this reference, which a cancellation clears.
         AtomicReference<Optional<Translator>> waiting = new AtomicReference<>(Optional.of(translator));
         Supplier<Translator> current = () -> waiting.get().orElseThrow(CancellationException::new);
         CompletableFuture<Translation> translation = compiled.thenCompose(document -> document.isPresent()
-                        ? CompletableFuture.completedFuture(current.get().withCompiled(document.get()))
-                        : background.supply(database, () -> current.get().withCompiler(compiler())))
+                        ? CompletableFuture.completedFuture(current.get().translateCached(document.get()))
+                        : background.supply(database, () -> current.get().compileAndTranslate(compiler())))
                 .exceptionally(failure -> refused(failure, envelope));
         var _ = translation.whenComplete((_, _) -> waiting.set(Optional.empty()));
         return translation;

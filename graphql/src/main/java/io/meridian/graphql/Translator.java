@@ -46,14 +46,14 @@ record Translator(
     }
 
     /** Uses the compiled template, which has no introspection. Fast enough for an event loop. */
-    Translation withCompiled(CompiledDocument document) {
+    Translation translateCached(CompiledDocument document) {
         Operation operation = document.operation(request.operationName());
         Inputs inputs = new Inputs(operation, request.variables(), strings);
         return translate(operation, inputs, inputs.collect(operation.selections()), Map.of());
     }
 
     /** Compiles the document as it was sent, so that errors have the right positions, and answers its introspection. */
-    Translation withCompiler(Compiler compiler) {
+    Translation compileAndTranslate(Compiler compiler) {
         Operation operation =
                 compiler.compile(Template.verbatim(request.query())).operation(request.operationName());
         Inputs inputs = new Inputs(operation, request.variables(), List.of());
@@ -115,7 +115,8 @@ record Translator(
         Map<String, Integer> copies = new HashMap<>();
         for (Selection property : properties) {
             if (copies.merge(property.name(), 1, Integer::sum) > COPIES_MAX) {
-                throw InvalidRequestException.tooMany("aliases of " + property.name() + " in one object", COPIES_MAX);
+                throw InvalidRequestException.tooMany(
+                        "selections of '" + property.name() + "' in one object", COPIES_MAX);
             }
             checkCopies(property.children());
         }

@@ -96,6 +96,19 @@ final class GraphqlIT {
     }
 
     @Test
+    void aScoreMayBeDeclaredAsFloat() {
+        graphql.run("mutation ($s: Float!) { redisZAdd(key: `z`, member: `Float`, score: $s) }", "{`s`: 1.5}")
+                .hasData("{`redisZAdd`: 1}");
+        graphql.run("{ redisZScore(key: `z`, member: `Float`) }").hasData("{`redisZScore`: 1.5}");
+    }
+
+    @Test
+    void aWriteInAQueryIsExplained() {
+        graphql.run("{ redisSet(key: `a`, value: `b`) }")
+                .isRefused(400, "GRAPHQL_VALIDATION_FAILED", "send it in a mutation");
+    }
+
+    @Test
     void operationNameSelectsTheOperation() {
         String query = "`query`: `query A { redisPing } query B { redisDBSize }`";
         graphql.post("{" + query + ", `operationName`: `B`, `extensions`: {`a`: []}}")
@@ -237,7 +250,7 @@ final class GraphqlIT {
                 "mutation { redisIncr(key: `n`) }" + " ".repeat(1 << 20),
                 "characters",
                 "{ redisHGetAll(key: `user`) { a: value b: value c: value } }",
-                "aliases of value");
+                "selections of 'value'");
         tooMany.forEach((document, what) -> graphql.run(document, large).isRefused(400, "LIMIT_EXCEEDED", what));
         graphql.run("mutation ($v: String!) { redisSAdd(key: `n`, members: [" + "$v ".repeat(10) + "]) }", large)
                 .isRefused(400, "LIMIT_EXCEEDED", "each use of a variable");

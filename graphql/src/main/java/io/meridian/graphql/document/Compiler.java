@@ -7,9 +7,14 @@ import graphql.GraphQL;
 import graphql.ParseAndValidate;
 import graphql.execution.ResultNodesInfo;
 import graphql.execution.preparsed.PreparsedDocumentEntry;
+import graphql.language.AstTransformer;
 import graphql.language.Document;
+import graphql.language.Field;
 import graphql.language.FragmentDefinition;
+import graphql.language.Node;
+import graphql.language.NodeVisitorStub;
 import graphql.language.OperationDefinition;
+import graphql.language.TypeName;
 import graphql.parser.InvalidSyntaxException;
 import graphql.parser.Parser;
 import graphql.parser.ParserEnvironment;
@@ -17,10 +22,14 @@ import graphql.parser.ParserOptions;
 import graphql.parser.exceptions.ParseCancelledException;
 import graphql.parser.exceptions.ParseCancelledTooDeepException;
 import graphql.schema.GraphQLSchema;
+import graphql.util.TraversalControl;
+import graphql.util.TraverserContext;
+import graphql.util.TreeTransformerUtil;
 import graphql.validation.GoodFaithIntrospectionExceeded;
 import graphql.validation.ValidationError;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.graphql.document.InvalidRequestException.Code;
+import io.meridian.graphql.schema.InputType;
 import io.meridian.graphql.schema.SchemaBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,6 +57,8 @@ public final class Compiler {
             .captureLineComments(false)
             .build();
 
+    private static final String FLOAT = "Float";
+
     private final GraphQLSchema schema;
 
     public Compiler(CommandTable commands) {
@@ -66,6 +77,9 @@ public final class Compiler {
             }
         }
         int selections = DocumentLimits.check(document, fragments);
+        if (template.text().contains(FLOAT)) {
+            document = withFloatAsScore(document);
+        }
         validate(document);
         OperationCompiler operations =
                 new OperationCompiler(fragments, !template.strings().isEmpty());
@@ -74,6 +88,34 @@ public final class Compiler {
                         .map(operations::compile)
                         .toList(),
                 selections);
+    }
+
+    /** Clients declare the variable for a score as a Float, which the schema lacks because it has no infinity. */
+    private static Document withFloatAsScore(Document document) {
+        return (Document) new AstTransformer().transform(document, new NodeVisitorStub() {
+            @Override
+            @SuppressWarnings("rawtypes") // As graphql-java declares it.
+            public TraversalControl visitTypeName(TypeName type, TraverserContext<Node> context) {
+                return FLOAT.equals(type.getName())
+                        ? TreeTransformerUtil.changeNode(context, new TypeName(InputType.SCORE.typeName()))
+                        : TraversalControl.CONTINUE;
+            }
+        });
+    }
+
+    private void refuseMutationsInQueries(Document document) {
+        for (OperationDefinition operation : document.getDefinitionsOfType(OperationDefinition.class)) {
+            if (operation.getOperation() != OperationDefinition.Operation.QUERY) {
+                continue;
+            }
+            for (Field field : operation.getSelectionSet().getSelectionsOfType(Field.class)) {
+                if (schema.getQueryType().getField(field.getName()) == null
+                        && Objects.requireNonNull(schema.getMutationType()).getField(field.getName()) != null) {
+                    throw new InvalidRequestException(
+                            Code.GRAPHQL_VALIDATION_FAILED, field.getName() + " is not a query; send it in a mutation");
+                }
+            }
+        }
     }
 
     private void validate(Document document) {
@@ -85,6 +127,7 @@ public final class Compiler {
                     Code.LIMIT_EXCEEDED, "the introspection is too large or repetitive: " + repeated.getMessage());
         }
         if (!errors.isEmpty()) {
+            refuseMutationsInQueries(document);
             throw InvalidRequestException.of(Code.GRAPHQL_VALIDATION_FAILED, errors);
         }
     }

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  * The most recently used compiled documents. Thread-safe.
  *
  * <p>Each database has its own entries, so that response times reveal nothing about another's documents, and its own
- * limit, so that it cannot displace them.
+ * limit, so that it cannot displace them. Caffeine has no limit for a subset of its keys, and a cache for each database
+ * would have no common one.
  */
 public final class DocumentCache {
     // Upper estimates of the heap that an entry takes.
