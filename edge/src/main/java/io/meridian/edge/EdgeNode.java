@@ -46,7 +46,7 @@ public final class EdgeNode implements AutoCloseable {
     private final EdgeSettings settings;
     private final Ports ports;
     private final EdgeCounters counters = new EdgeCounters();
-    private final EdgeHealth health = new EdgeHealth(counters);
+    private final EdgeHealth health;
     private final Origins origins;
     private final Map<ClientPort, Frontend> frontends = new LinkedHashMap<>();
     /** Closes the parts, the last one started first. */
@@ -60,6 +60,7 @@ public final class EdgeNode implements AutoCloseable {
         this.ports = ports;
         this.origins =
                 new Origins(settings, authorities, counters, ports.loops().next());
+        this.health = new EdgeHealth(origins::wasAvailable);
         closing.push(origins::close);
     }
 

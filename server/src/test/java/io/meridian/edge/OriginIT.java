@@ -95,7 +95,7 @@ class OriginIT {
                 RawLink link = new RawLink(origin)) {
             client.run("ACL SETUSER narrow on >secret ~mine:* +get +llen");
             client.run("SET mine:text 1");
-            client.run("SET mine:large " + "x".repeat(5 << 20));
+            client.run("SET mine:large " + "x".repeat(2 << 20));
             var _ = link.login(withPassword("default/narrow", "secret"));
 
             assertThat(link.read("GET mine:text").reply()).isEqualTo(Reply.Bulk.of("1"));

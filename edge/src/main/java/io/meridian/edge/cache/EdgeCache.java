@@ -5,7 +5,7 @@ import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeGauge;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.link.Credential;
-import io.meridian.edge.link.LinkDialer;
+import io.meridian.edge.origin.LinkDialer;
 import io.meridian.edge.origin.Origins;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteBudget;
@@ -39,7 +39,7 @@ public final class EdgeCache implements AutoCloseable {
     private boolean isClosed;
 
     public EdgeCache(Origins origins, EdgeSettings settings, EdgeCounters counters, EventLoopGroup loops) {
-        this(LinkDialer.of(origins), settings, counters, loops, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        this(origins, settings, counters, loops, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     EdgeCache(

@@ -3,14 +3,15 @@ package io.meridian.edge.common;
 
 import io.meridian.http.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.function.BooleanSupplier;
 
 /** Answers {@code /livez} and {@code /readyz}, on the admin port and on the REST port. Safe for any thread. */
 public final class EdgeHealth {
-    private final EdgeCounters counters;
+    private final BooleanSupplier hadOrigin;
     private volatile boolean isStopping;
 
-    public EdgeHealth(EdgeCounters counters) {
-        this.counters = counters;
+    public EdgeHealth(BooleanSupplier hadOrigin) {
+        this.hadOrigin = hadOrigin;
     }
 
     public Response liveness() {
@@ -22,7 +23,7 @@ public final class EdgeHealth {
         if (isStopping) {
             return Response.text(HttpResponseStatus.SERVICE_UNAVAILABLE, "the edge is stopping\n");
         }
-        return counters.total(EdgeEvent.ORIGIN_CHANGE) > 0
+        return hadOrigin.getAsBoolean()
                 ? liveness()
                 : Response.text(HttpResponseStatus.SERVICE_UNAVAILABLE, "no origin has been usable yet\n");
     }

@@ -4,6 +4,7 @@ package io.meridian.edge.origin;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Reply;
+import io.meridian.router.edge.protocol.Fill;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * a flat array. Strings that exceed a message's limit are skipped instead of buffered. Not thread-safe.
  */
 public final class MessageDecoder {
-    /** The limit for the strings of one message: a reply of 1 MiB, and what describes it. */
-    static final int MESSAGE_BYTES_MAX = (1 << 20) + 16_384;
+    /** The limit for the strings of one message: a fill's reply, and what describes it. */
+    static final int MESSAGE_BYTES_MAX = Fill.REPLY_BYTES_MAX + 16_384;
 
     /** Stands in for a skipped string. */
     public static final Reply SKIPPED = new Reply.Status("skipped");

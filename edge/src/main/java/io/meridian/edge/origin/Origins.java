@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>When an origin has been silent for the origin timeout, every connection that was dialed to it is closed, so that
  * no request waits for it any longer. Only probes decide this: a client cannot cause a failover.
  */
-public final class Origins implements AutoCloseable {
+public final class Origins implements LinkDialer, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Origins.class);
     private static final AttributeKey<Endpoint> ENDPOINT = AttributeKey.valueOf(Origins.class, "endpoint");
 
@@ -49,6 +49,8 @@ public final class Origins implements AutoCloseable {
     private final AtomicBoolean isProbeRequested = new AtomicBoolean();
     /** The usable origins, the preferred one first. */
     private volatile List<Endpoint> usable = List.of();
+
+    private volatile boolean wasAvailable;
 
     /**
      * Starts to probe.
@@ -100,6 +102,9 @@ public final class Origins implements AutoCloseable {
                 .map(Probe::endpoint)
                 .toList();
         Endpoint after = preferred();
+        if (after != null) {
+            wasAvailable = true;
+        }
         if (!Objects.equals(before, after)) {
             counters.count(EdgeEvent.ORIGIN_CHANGE);
             if (after == null) {
@@ -132,6 +137,7 @@ public final class Origins implements AutoCloseable {
      * @return completes on the loop, with a channel whose TLS handshake is done and on which nothing has been sent; or
      *     fails with a {@link NoOriginException}
      */
+    @Override
     public Future<Channel> dial(EventLoop loop) {
         Promise<Channel> dialed = loop.newPromise();
         dial(usable, loop, dialed);
@@ -143,6 +149,7 @@ public final class Origins implements AutoCloseable {
      *
      * @param attempt consecutive values try the other origins in turn
      */
+    @Override
     public Future<Channel> dialOther(EventLoop loop, Channel current, int attempt) {
         Endpoint avoided = current.attr(ENDPOINT).get();
         List<Endpoint> others =
@@ -182,6 +189,7 @@ public final class Origins implements AutoCloseable {
     }
 
     /** Why no origin is usable, in words that may be shown to a client. */
+    @Override
     public String outageReason() {
         List<Health> found = probes.stream().map(Probe::health).toList();
         if (found.contains(Health.FORBIDDEN)) {
@@ -193,6 +201,7 @@ public final class Origins implements AutoCloseable {
     }
 
     /** Reports that a dialed connection has ended or fallen silent unexpectedly, which causes an early probe. */
+    @Override
     public void reportFailure(Channel channel) {
         if (isPreferred(channel)) {
             requestProbe();
@@ -207,13 +216,20 @@ public final class Origins implements AutoCloseable {
     }
 
     /** Whether a new connection would go where this dialed one does. If not, it should be retired when it is idle. */
+    @Override
     public boolean isPreferred(Channel channel) {
         return channel.attr(ENDPOINT).get().equals(preferred());
     }
 
     /** Whether any origin is usable. */
+    @Override
     public boolean isAvailable() {
         return !usable.isEmpty();
+    }
+
+    /** Whether any origin has ever been usable. */
+    public boolean wasAvailable() {
+        return wasAvailable;
     }
 
     /** Whether this origin answers its probes and reports that it is ready. */

@@ -3,7 +3,7 @@ package io.meridian.edge.cache;
 
 import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeSettings;
-import io.meridian.edge.link.LinkDialer;
+import io.meridian.edge.origin.LinkDialer;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;

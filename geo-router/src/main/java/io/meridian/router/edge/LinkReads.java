@@ -26,8 +26,6 @@ import java.util.Set;
  * the tokens itself.
  */
 final class LinkReads {
-    /** A larger reply would delay the link's other replies and its pushes. */
-    private static final long FILL_BYTES_MAX = 4 << 20;
 
     private final SessionParts parts;
     private final SessionTokens tokens;
@@ -87,7 +85,7 @@ final class LinkReads {
         if (!hasSeenAll(last, followed)) {
             return notCacheable("it was read from a replica that is behind this node");
         }
-        long bytesMax = Math.min(FILL_BYTES_MAX, parts.quota().replyBytesMax());
+        long bytesMax = Math.min(Fill.REPLY_BYTES_MAX, parts.quota().replyBytesMax());
         long replyBytes = ReplySize.onWire(result.reply(), bytesMax);
         if (replyBytes > bytesMax) {
             return Fill.TOO_LARGE;

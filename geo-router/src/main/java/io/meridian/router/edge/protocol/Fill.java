@@ -23,6 +23,9 @@ import java.util.List;
  */
 public record Fill(
         Reply reply, long ttlMillis, String covered, String token, long stalenessMillis, String region, String node) {
+    /** A larger reply would delay the link's other replies and its pushes. */
+    public static final int REPLY_BYTES_MAX = 1 << 20;
+
     /** The error in place of a fill that would be too large. Asking again would only read the value again. */
     public static final Reply.Failure TOO_LARGE = new Reply.Failure("ERR not cacheable: the reply is too large");
 
