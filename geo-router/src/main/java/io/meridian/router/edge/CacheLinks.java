@@ -19,7 +19,7 @@ public final class CacheLinks {
     /** How far back a report of hits may reach. */
     private static final long REPORT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    // No value is without links.
+    // A database is removed with its last link.
     private final ConcurrentMap<Integer, OfDatabase> byDatabase = new ConcurrentHashMap<>();
     private volatile Optional<String> domain = Optional.empty();
 
