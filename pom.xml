@@ -280,6 +280,12 @@
         <artifactId>caffeine</artifactId>
         <version>3.2.2</version>
       </dependency>
+      <!-- graphql-java asks for an older version than the S3 client. -->
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>1.0.4</version>
+      </dependency>
       <!-- graphql-java: parses, validates and executes GraphQL requests. -->
       <dependency>
         <groupId>com.graphql-java</groupId>
