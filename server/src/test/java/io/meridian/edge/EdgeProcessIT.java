@@ -91,6 +91,32 @@ final class EdgeProcessIT {
     }
 
     @Test
+    void invalidatedEntriesAreCollectedLongBeforeTheHeapIsFull() throws Exception {
+        Map<String, String> environment = Map.of("MERIDIAN_JAVA_OPTS", "-Xmx2g -Xlog:gc");
+        String value = "v".repeat(64 * 1024);
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1), folder);
+                ServerProcess edge =
+                        ServerProcess.start(edge(cluster.resp("us-1").getPort(), 0), environment)) {
+            int port = Integer.parseInt(
+                    awaitMatch(edge, "^edge ready: resp=127.0.0.1:(\\d+)").group(1));
+            InetSocketAddress resp = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+            try (Client client = Client.open("edge", resp, 3, "default", LocalCluster.token("us"))) {
+                // 6 MiB are live at a time, and 125 MiB pass through the cache.
+                for (int i = 0; i < 2_000; i++) {
+                    client.run("SET key" + i % 100 + " " + value);
+                    assertThat(client.run("GET key" + i % 100)).hasSameSizeAs(value);
+                }
+            }
+
+            assertThat(Pattern.compile("M\\((\\d+)M\\)").matcher(edge.log()).results())
+                    .as("the heap's size in MiB after each collection")
+                    .map(size -> Integer.parseInt(size.group(1)))
+                    .isNotEmpty()
+                    .allMatch(size -> size < 90);
+        }
+    }
+
+    @Test
     void portInUseIsReported() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ServerProcess edge = ServerProcess.start(edge(taken.getLocalPort(), taken.getLocalPort()), Map.of())) {
