@@ -99,18 +99,31 @@ class OriginIT {
             var _ = link.login(withPassword("default/narrow", "secret"));
 
             assertThat(link.read("GET mine:text").reply()).isEqualTo(Reply.Bulk.of("1"));
-            assertThat(Fill.of(link.send(EdgeRequests.read(1, line("GET mine:text"))))
-                            .reply())
-                    .isEqualTo(Reply.NIL);
+            assertThat(link.refusal(EdgeRequests.read(1, line("GET mine:text"))))
+                    .startsWith("NOPERM");
             assertThat(link.refusal(EdgeRequests.read(0, line("GET yours")))).startsWith("NOPERM");
             assertThat(link.refusal(EdgeRequests.read(0, line("LLEN mine:text"))))
                     .startsWith("WRONGTYPE");
-            assertThat(link.refusal(EdgeRequests.read(-1, line("GET mine:text"))))
-                    .contains("out of range");
             for (String command : List.of("SET mine:text 2", "TTL mine:text", "GET mine:large")) {
                 assertThat(link.refusal(EdgeRequests.read(0, line(command)))).startsWith("ERR not cacheable");
             }
             assertThat(link.refusal(line("GET mine:text"))).contains("only MERIDIAN EDGE");
+        }
+    }
+
+    @Test
+    void aLinkReadsTheNumberedDatabasesThatItsUserMaySelect() {
+        try (Client client = cluster.client(NODE);
+                RawLink link = new RawLink(origin)) {
+            client.run("ACL SETUSER selecting on >secret ~* +get +select");
+            client.run("SET numbered 0");
+            var _ = link.login(withPassword("default/selecting", "secret"));
+
+            assertThat(Fill.of(link.send(EdgeRequests.read(1, line("GET numbered"))))
+                            .reply())
+                    .isEqualTo(Reply.NIL);
+            assertThat(link.refusal(EdgeRequests.read(-1, line("GET numbered"))))
+                    .contains("out of range");
         }
     }
 

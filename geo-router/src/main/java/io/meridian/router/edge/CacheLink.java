@@ -48,7 +48,7 @@ final class CacheLink {
         this.checked = access;
         this.terms = termsOf(access).filter(_ -> access.isCurrent());
         this.progress = new ProgressPushes(node, parts, this::renew);
-        this.reads = new LinkReads(parts, node.tokens(), runner, progress);
+        this.reads = new LinkReads(parts, login, node.tokens(), runner, progress);
         clientState.protocol(3);
         clientState.library("LIB-NAME", "meridian-edge");
         parts.consistency().level(Consistency.EVENTUAL);

@@ -13,6 +13,7 @@ import io.meridian.router.edge.protocol.EdgeRequests;
 import io.meridian.router.edge.protocol.Fill;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.RoutedLayout;
+import io.meridian.router.session.Login;
 import io.meridian.router.session.SessionParts;
 import io.meridian.router.token.SessionToken;
 import io.meridian.router.token.SessionTokens;
@@ -28,13 +29,20 @@ import java.util.Set;
 final class LinkReads {
 
     private final SessionParts parts;
+    private final Login login;
     private final SessionTokens tokens;
     private final EdgeCommands.CommandRunner runner;
     private final ProgressPushes progress;
     private boolean hasFilled;
 
-    LinkReads(SessionParts parts, SessionTokens tokens, EdgeCommands.CommandRunner runner, ProgressPushes progress) {
+    LinkReads(
+            SessionParts parts,
+            Login login,
+            SessionTokens tokens,
+            EdgeCommands.CommandRunner runner,
+            ProgressPushes progress) {
         this.parts = parts;
+        this.login = login;
         this.tokens = tokens;
         this.runner = runner;
         this.progress = progress;
@@ -60,10 +68,19 @@ final class LinkReads {
             progress.pushSoon();
             throw new CommandException(notCacheable("this node has switched to a replica that is further behind"));
         }
-        parts.client().clientState().select(Math.clamp(number, -1, Integer.MAX_VALUE));
+        select(number);
         ExpiryQuery.mark(line);
         int requestBytes = line.byteCount();
         return runner.offer(line, reply -> sink.reply(fill(reply, before, followed, requestBytes)));
+    }
+
+    /** A client starts in number 0, and needs the right to SELECT for any other. */
+    private void select(long number) {
+        if (number != 0) {
+            Args line = Args.of("SELECT", Long.toString(number));
+            login.check(parts.client().node().commands().require(line), line);
+        }
+        parts.client().clientState().select(Math.clamp(number, -1, Integer.MAX_VALUE));
     }
 
     private String groupOf(Command command, Args line) {
