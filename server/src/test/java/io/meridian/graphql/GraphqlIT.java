@@ -254,6 +254,13 @@ final class GraphqlIT {
         tooMany.forEach((document, what) -> graphql.run(document, large).isRefused(400, "LIMIT_EXCEEDED", what));
         graphql.run("mutation ($v: String!) { redisSAdd(key: `n`, members: [" + "$v ".repeat(10) + "]) }", large)
                 .isRefused(400, "LIMIT_EXCEEDED", "each use of a variable");
+        String digits = "1".repeat(5_000);
+        for (String string : List.of("`a`", "`\\u0041\\``", "```a`\\```#```")) {
+            graphql.run("{ redisLIndex(key: %s, index: %s) }".formatted(string, digits))
+                    .isRefused(400, "LIMIT_EXCEEDED", "consecutive digits");
+        }
+        graphql.run("{ a: redisGet(key: ```%1$s```) b: redisGet(key: `%1$s`) } # %1$s".formatted(digits))
+                .hasData("{`a`: null, `b`: null}");
         graphql.run("{ ...A } fragment A on Query { ...A }").isRefused(400, "GRAPHQL_VALIDATION_FAILED", "itself");
         assertThat(resp.run("EXISTS n")).isEqualTo("0");
         assertThat(graphql.run("mutation { " + aliases.apply(1000) + " }")

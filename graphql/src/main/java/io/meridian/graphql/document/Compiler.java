@@ -133,6 +133,7 @@ public final class Compiler {
     }
 
     private static Document parse(String text) {
+        NumberLimit.check(text);
         try {
             return Parser.parse(ParserEnvironment.newParserEnvironment()
                     .document(text)

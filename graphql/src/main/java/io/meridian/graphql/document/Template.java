@@ -60,7 +60,7 @@ public record Template(String text, List<String> strings) {
                 : new Template(text.append(document, copied, document.length()).toString(), strings);
     }
 
-    private static int endOfLine(String document, int from) {
+    static int endOfLine(String document, int from) {
         int at = from;
         while (at < document.length() && document.charAt(at) != '\n' && document.charAt(at) != '\r') {
             at++;
