@@ -30,7 +30,7 @@ record CacheContext(
     ReadResult withoutLink() {
         return dialer.isAvailable()
                 ? ReadResult.BYPASS
-                : new ReadResult.Unavailable(
-                        FailureKind.CLUSTERDOWN.failure(dialer.outageReason() + ", and no cached reply qualifies"));
+                : new ReadResult.Unavailable(FailureKind.CLUSTERDOWN.failure(dialer.outageReason()
+                        + ", and no cached reply meets the request's max-age and consistency level"));
     }
 }

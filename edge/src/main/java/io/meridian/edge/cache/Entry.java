@@ -62,7 +62,7 @@ final class Entry {
         return weight;
     }
 
-    /** Whether no invalidation has concerned this entry, and a future one would reach it. */
+    /** Whether the entry has not been invalidated, and its link still delivers invalidations. */
     boolean isValid() {
         return !isDropped && !index.isClosed();
     }

@@ -3,7 +3,7 @@ package io.meridian.edge.link;
 
 /**
  * How far a link's invalidations are complete. A reply that has not been invalidated is still right at this position,
- * and the credential was still valid at the time of the freshness.
+ * and the credential was valid at {@code freshness.atMillis()}.
  */
 public record Watermark(Position position, Freshness freshness) {
     /** A watermark that confirms nothing but the credential. */

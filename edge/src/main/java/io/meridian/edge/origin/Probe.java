@@ -235,7 +235,7 @@ final class Probe {
         if (found == Health.READY && health != Health.READY) {
             LOG.info("origin {} is ready", origin);
         } else if (found != Health.READY && (found != health || !reason.equals(loggedReason))) {
-            LOG.warn("origin {} is {}: {}", origin, found.isUsable() ? "a last resort" : "unusable", reason);
+            LOG.warn("origin {} is {}: {}", origin, found.isUsable() ? "not ready" : "unusable", reason);
         }
         health = found;
         loggedReason = reason;

@@ -237,7 +237,7 @@ public final class EdgeCommands {
         return true;
     }
 
-    /** Logs in on a session that is as good as new, or throws. */
+    /** Resets the session and logs in; throws CommandException if that is refused. */
     private Access authenticate(Args line) {
         int count = line.count() - NAME - 1;
         boolean isToken = count == 2 && line.isWord(NAME + 1, "TOKEN");
