@@ -81,9 +81,7 @@ final class CredentialCache {
         ReadKey key = ReadKey.of(this, request, command);
         LinkState now = state;
         ReadResult known = now == null ? null : now.lookUp(request, key);
-        return now == null || known == null
-                ? miss(request, key)
-                : CompletableFuture.completedFuture(now.metered(known, request.line()));
+        return known == null ? miss(request, key) : CompletableFuture.completedFuture(known);
     }
 
     private CompletableFuture<ReadResult> miss(ReadRequest request, ReadKey key) {

@@ -4,6 +4,7 @@ package io.meridian.edge.cache;
 import io.meridian.edge.cache.ReadResult.Served;
 import io.meridian.edge.cache.ReadResult.Source;
 import io.meridian.edge.link.Freshness;
+import io.meridian.edge.link.HitMeter;
 import io.meridian.edge.link.OriginRead;
 import io.meridian.edge.link.Position;
 import io.meridian.edge.link.Watermark;
@@ -45,9 +46,16 @@ final class LevelRules {
      *
      * @param level any but linearizable
      * @param watermark one up to which the reply has not been invalidated
+     * @param meter see {@link Served}
      */
     static @Nullable Served serve(
-            OriginRead read, Watermark watermark, Consistency level, Position session, long atMillis, Source source) {
+            OriginRead read,
+            Watermark watermark,
+            Consistency level,
+            Position session,
+            long atMillis,
+            Source source,
+            @Nullable HitMeter meter) {
         long stalenessMillis = stalenessOf(read, watermark, atMillis);
         boolean isNewEnough = level.isEventual()
                 || read.covered().covers(session)
@@ -57,9 +65,19 @@ final class LevelRules {
             return null;
         }
         long ageMillis = source == Source.MISS ? 0 : stalenessMillis;
-        Position reached = watermark.position().covers(read.covered()) ? watermark.position() : read.covered();
+        Position lowerBound = watermark.position().covers(read.covered()) ? watermark.position() : read.covered();
         return new Served(
-                read.reply(), source, ageMillis, stalenessMillis, level, next, reached, read.region(), read.node());
+                read.reply(),
+                source,
+                ageMillis,
+                stalenessMillis,
+                level,
+                next,
+                lowerBound,
+                read.token(),
+                read.region(),
+                read.node(),
+                meter);
     }
 
     /** One of the three positions that covers the first two. The session's comes last, because a client wrote it. */
@@ -74,7 +92,7 @@ final class LevelRules {
     }
 
     /** Whether the origin's own replica is unfit for a read, so that a fill would be in vain. */
-    static boolean isBeyondOrigin(Watermark watermark, Consistency level, Position session) {
+    static boolean isOriginUnfit(Watermark watermark, Consistency level, Position session) {
         if (watermark.position().isNone()) {
             return false;
         }

@@ -8,9 +8,7 @@ import io.meridian.edge.link.Freshness;
 import io.meridian.edge.link.HitMeter;
 import io.meridian.edge.link.OriginRead;
 import io.meridian.edge.link.Watermark;
-import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.ReplySize;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.edge.protocol.LinkGrant;
 import java.net.InetAddress;
@@ -29,9 +27,6 @@ final class LinkState {
 
     /** The staleness that any {@code max-age} accepts from a working link, because {@code Age} is then 0. */
     private static final long AGE_ZERO_MILLIS = 999;
-
-    /** The approximate framing of one argument or reply, for usage. */
-    private static final int FRAMING_BYTES = 8;
 
     private static final Watermark UNCONFIRMED = Watermark.empty(0);
 
@@ -70,7 +65,7 @@ final class LinkState {
         return isConnected;
     }
 
-    /** The result of a read if it needs no origin, and otherwise null. A hit is not yet {@link #metered}. */
+    /** The result of a read if it needs no origin, and otherwise null. */
     @Nullable
     ReadResult lookUp(ReadRequest request, ReadKey key) {
         Consistency level = LevelRules.levelOf(request, grant);
@@ -85,7 +80,7 @@ final class LinkState {
         if (!isConnected) {
             return context.withoutLink();
         }
-        boolean isFillInVain = LevelRules.isBeyondOrigin(watermark, level, request.position())
+        boolean isFillInVain = LevelRules.isOriginUnfit(watermark, level, request.position())
                 || context.store().isOversized(key);
         return isFillInVain ? ReadResult.BYPASS : null;
     }
@@ -105,7 +100,7 @@ final class LinkState {
         }
         entry.markHit();
         Source source = isCurrent ? Source.HIT : Source.STALE;
-        return LevelRules.serve(entry.read(), mark, level, request.position(), now, source);
+        return LevelRules.serve(entry.read(), mark, level, request.position(), now, source, meter);
     }
 
     private boolean isUsable(Entry entry, long nowMillis) {
@@ -127,9 +122,13 @@ final class LinkState {
                 && !watermark.position().covers(request.position());
     }
 
-    /** Serves a read from the fill that it has waited for; null if that does not meet its level. */
+    /**
+     * Serves a read from the fill that it has waited for; null if that does not meet its level.
+     *
+     * @param isOwnFill whether this read has sent the fill, which the origin has counted as one read
+     */
     @Nullable
-    Served serveFilled(Entry entry, ReadRequest request, long beganAtMillis) {
+    Served serveFilled(Entry entry, ReadRequest request, long beganAtMillis, boolean isOwnFill) {
         Watermark mark = watermark;
         OriginRead read = entry.read();
         return LevelRules.serve(
@@ -138,17 +137,8 @@ final class LinkState {
                 LevelRules.levelOf(request, grant),
                 request.position(),
                 beganAtMillis,
-                Source.MISS);
-    }
-
-    /** Counts a reply that no origin has counted as usage. If the quotas forbid it, the origin must decide. */
-    ReadResult metered(ReadResult result, Args line) {
-        if (!(result instanceof Served served)) {
-            return result;
-        }
-        long requestBytes = line.byteCount() + (long) FRAMING_BYTES * line.count();
-        long replyBytes = FRAMING_BYTES + ReplySize.onWire(served.reply(), Long.MAX_VALUE);
-        return meter.tryCount(requestBytes, replyBytes) ? served : ReadResult.BYPASS;
+                Source.MISS,
+                isOwnFill ? null : meter);
     }
 
     /** Whether a client with this link's credential could be served from its entries. */

@@ -24,6 +24,8 @@ final class Misses {
     /** An origin sends progress right after a fill, or a write through an edge, so a longer wait would rarely help. */
     static final long PROGRESS_WAIT_MILLIS = 20;
 
+    private static final int FILLS_MAX = 2;
+
     /** A waiting read. */
     static final class Miss {
         private final ReadRequest request;
@@ -107,14 +109,14 @@ final class Misses {
     private boolean tryWithoutFill(LinkState now, Miss miss) {
         ReadResult known = now.lookUp(miss.request, miss.key);
         if (known != null) {
-            finish(miss, now.metered(known, miss.request.line()));
+            finish(miss, known);
         }
         return known != null;
     }
 
     private void fill(LinkState now, Miss miss) {
-        // A shared fill may have been sent too early for this read, which a second one cannot have been.
-        if (miss.hasSentFill || miss.fills++ == 2) {
+        // A shared fill may predate this read, so try once more. A fill sent after the read began cannot.
+        if (miss.hasSentFill || miss.fills++ == FILLS_MAX) {
             finish(miss, ReadResult.BYPASS);
             return;
         }
@@ -137,10 +139,9 @@ final class Misses {
         if (!miss.hasSentFill && miss.beganAtMillis >= entry.read().expiresAtMillis()) {
             return false;
         }
-        Served served = now.serveFilled(entry, miss.request, miss.beganAtMillis);
+        Served served = now.serveFilled(entry, miss.request, miss.beganAtMillis, miss.hasSentFill);
         if (served != null) {
-            // The origin has counted the fill as one read.
-            finish(miss, miss.hasSentFill ? served : now.metered(served, miss.request.line()));
+            finish(miss, served);
         }
         return served != null;
     }

@@ -33,6 +33,12 @@ public record ReadRequest(
         List<String> hosts) {
     public static final long DEFAULT_MAX_AGE_MILLIS = EdgeSettings.DEFAULT_MAX_AGE.toMillis();
 
+    /** This read at the {@code session} level, for a session at the given position. */
+    public ReadRequest atLeastAt(Position minimum) {
+        return new ReadRequest(
+                credential, database, line, Consistency.SESSION, hasSyncToken, minimum, maxAgeMillis, client, hosts);
+    }
+
     ReadRequest retained() {
         return new ReadRequest(
                 credential, database, line.retained(), level, hasSyncToken, position, maxAgeMillis, client, hosts);

@@ -24,15 +24,15 @@ public final class HitMeter {
 
     HitMeter() {}
 
-    /** Counts a hit with the sizes of its request and reply; returns false if the quotas allow no more. */
-    public boolean tryCount(long requestBytes, long replyBytes) {
+    /** Counts hits with the sizes of their requests and replies; returns false unless the quotas allow them all. */
+    public boolean tryCount(int count, long requestBytes, long replyBytes) {
         long before;
         do {
             before = hits.get();
-            if (before >= hitsMax) {
+            if (before + count > hitsMax) {
                 return false;
             }
-        } while (!hits.compareAndSet(before, before + 1));
+        } while (!hits.compareAndSet(before, before + count));
         receivedBytes.add(requestBytes);
         sentBytes.add(replyBytes);
         return true;

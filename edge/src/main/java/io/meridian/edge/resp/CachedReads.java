@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.resp;
 
+import io.meridian.edge.cache.HitBatch;
 import io.meridian.edge.cache.ReadRequest;
 import io.meridian.edge.cache.ReadResult;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.link.Position;
 import io.meridian.engine.Args;
+import io.meridian.engine.ReplySize;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -14,19 +16,27 @@ import org.jspecify.annotations.Nullable;
  * A client's consecutive cacheable reads, which are answered in order. Confined to the event loop.
  *
  * <p>The misses of a pipeline are fetched together. A hit is looked up only when its turn has come, with the token that
- * the reads before it have left, so that the session never goes back in time.
+ * the reads before it have left, so that the session never goes back in time. So is a prefetched miss for whose
+ * reply there was no memory.
  */
 final class CachedReads {
     private static final int READS_MAX = 1024;
     private static final long BYTES_MAX = 256 * 1024;
 
+    /** The heap overhead of one item of a reply. */
+    private static final int ITEM_BYTES = 48;
+
     private static final class Read {
         private final Args line;
-        private @Nullable CompletableFuture<ReadResult> result;
+        private @Nullable ReadResult result;
+        private long keptBytes;
         // The session's position when the result was requested.
         private Position position = Position.NONE;
         private boolean wasCached;
+        private boolean wasRequested;
         private boolean isAwaited;
+        // Whether an origin has counted it as usage.
+        private boolean isCounted;
 
         private Read(Args line) {
             this.line = line;
@@ -64,14 +74,15 @@ final class CachedReads {
         }
         CompletableFuture<ReadResult> result =
                 isDue && reads.isEmpty() ? services.cache().read(request(line)) : null;
-        if (result != null && result.isDone() && answer(result.join())) {
+        if (result != null && result.isDone() && answer(line, result.join())) {
             return true;
         }
         Read read = new Read(line.retained());
-        read.result = result;
-        read.position = state.position();
         reads.add(read);
         bytes += line.heapBytes();
+        if (result != null) {
+            await(read, result);
+        }
         return true;
     }
 
@@ -81,24 +92,18 @@ final class CachedReads {
      * @return false if the first read has to bypass the cache
      */
     boolean advance() {
-        boolean wasSurprised = false;
-        for (Read read = reads.peek(); read != null; read = reads.peek()) {
-            if (!client.output().isWritable()) {
-                // The results may be large. They are in the cache, and need not be held for a slow client.
-                reads.forEach(each -> each.result = null);
-                return true;
-            }
-            if (read.result == null || isOutdated(read, read.result)) {
-                wasSurprised = read.wasCached || read.result != null;
+        boolean mustRecheck = false;
+        for (Read read = reads.peek(); read != null && client.output().isWritable(); read = reads.peek()) {
+            if (!read.isAwaited && (read.result == null || isOutdated(read))) {
+                mustRecheck = read.wasCached || read.wasRequested;
                 start(read);
             }
-            CompletableFuture<ReadResult> result = read.result;
-            if (result == null || !result.isDone()) {
-                prefetch(wasSurprised);
-                await(read);
+            ReadResult result = read.result;
+            if (result == null) {
+                prefetch(mustRecheck);
                 return true;
             }
-            if (!answer(result.join())) {
+            if (!answer(read.line, result)) {
                 return false;
             }
             removeFirst();
@@ -107,23 +112,20 @@ final class CachedReads {
     }
 
     /** Whether a prefetched result is older than what the session has seen since. */
-    private boolean isOutdated(Read read, CompletableFuture<ReadResult> result) {
-        return result.isDone()
-                && result.join() instanceof ReadResult.Served served
+    private boolean isOutdated(Read read) {
+        return read.result instanceof ReadResult.Served served
                 && !read.position.equals(state.position())
                 && !served.suits(state.position());
     }
 
-    private void start(Read read) {
-        read.position = state.position();
-        read.result = services.cache().read(request(read.line));
-        read.isAwaited = false;
-    }
-
-    /** @param isRepeated whether to look again at reads that were cached before */
-    private void prefetch(boolean isRepeated) {
+    /**
+     * Requests the misses ahead of their turn, each at most once.
+     *
+     * @param mustRecheck whether to look again at reads that were cached before
+     */
+    private void prefetch(boolean mustRecheck) {
         for (Read read : reads) {
-            if (read.result == null && (isRepeated || !read.wasCached)) {
+            if (!read.wasRequested && (mustRecheck || !read.wasCached)) {
                 read.wasCached = services.cache().isCached(request(read.line));
                 if (!read.wasCached) {
                     start(read);
@@ -132,11 +134,54 @@ final class CachedReads {
         }
     }
 
-    private void await(Read read) {
-        if (read.result != null && !read.isAwaited) {
+    private void start(Read read) {
+        discardResult(read);
+        await(read, services.cache().read(request(read.line)));
+    }
+
+    private void await(Read read, CompletableFuture<ReadResult> result) {
+        read.position = state.position();
+        read.wasRequested = true;
+        if (result.isDone()) {
+            keep(read, result.join());
+        } else {
             read.isAwaited = true;
-            var _ = read.result.thenRun(client::resume);
+            var _ = result.thenAcceptAsync(
+                    arrived -> received(read, arrived), client.channel().eventLoop());
         }
+    }
+
+    private void received(Read read, ReadResult result) {
+        if (read.isAwaited) {
+            read.isAwaited = false;
+            keep(read, result);
+            if (read.equals(reads.peek())) {
+                client.resume();
+            }
+        }
+    }
+
+    /** Keeps a result until its turn, if there is memory for it. One that can be written at once needs none. */
+    private void keep(Read read, ReadResult result) {
+        if (!(result instanceof ReadResult.Served served)) {
+            read.result = result;
+            return;
+        }
+        boolean isDue = read.equals(reads.peek()) && client.output().isWritable();
+        long heapBytes = isDue ? 0 : ReplySize.of(served.reply(), ITEM_BYTES, Long.MAX_VALUE);
+        if (client.memory().tryKeep(heapBytes)) {
+            read.result = read.isCounted ? served.afterOwnFill() : served;
+            read.keptBytes = heapBytes;
+        }
+        read.isCounted |= served.isCounted();
+    }
+
+    /** Also ignores a result that has yet to arrive. */
+    private void discardResult(Read read) {
+        client.memory().release(read.keptBytes);
+        read.keptBytes = 0;
+        read.result = null;
+        read.isAwaited = false;
     }
 
     private ReadRequest request(Args line) {
@@ -153,27 +198,30 @@ final class CachedReads {
     }
 
     /** Writes the reply, unless the read has to bypass the cache. */
-    private boolean answer(ReadResult result) {
-        switch (result) {
-            case ReadResult.Served served -> {
-                services.counters()
-                        .count(
-                                switch (served.source()) {
-                                    case HIT -> EdgeEvent.HIT;
-                                    case MISS -> EdgeEvent.MISS;
-                                    case STALE -> EdgeEvent.STALE;
-                                });
-                state.served(served);
-                client.reply(served.reply());
-            }
+    private boolean answer(Args line, ReadResult result) {
+        return switch (result) {
+            case ReadResult.Served served -> deliver(line, served);
             case ReadResult.Unavailable unavailable -> {
                 services.counters().count(EdgeEvent.UNAVAILABLE);
                 client.reply(unavailable.error());
+                yield true;
             }
-            case ReadResult.Bypass _ -> {
-                return false;
-            }
+            case ReadResult.Bypass _ -> false;
+        };
+    }
+
+    /** Returns false if memory or the quotas forbid it. An origin's reply is streamed, and so takes little memory. */
+    private boolean deliver(Args line, ReadResult.Served served) {
+        long wireBytes = ReplySize.onWire(served.reply(), Long.MAX_VALUE);
+        HitBatch usage = new HitBatch();
+        usage.add(line, served, wireBytes);
+        if (!client.memory().mayWrite(wireBytes) || !usage.tryCount()) {
+            return false;
         }
+        services.counters().count(served.source().event());
+        state.served(served);
+        client.reply(served.reply());
+        client.memory().wrote(wireBytes);
         return true;
     }
 
@@ -182,10 +230,13 @@ final class CachedReads {
     }
 
     void removeFirst() {
-        bytes -= reads.remove().line.heapBytes();
+        Read first = reads.remove();
+        discardResult(first);
+        bytes -= first.line.heapBytes();
     }
 
     void clear() {
+        reads.forEach(this::discardResult);
         reads.clear();
         bytes = 0;
     }

@@ -17,16 +17,18 @@ final class Client {
     private final RespLoop loop;
     private final Runnable resume;
     private final Output output;
+    private final ReplyMemory memory;
     private final ConnectionState state = new ConnectionState();
     // Both are known once the first command has arrived, after the PROXY header and the TLS handshake.
     private @Nullable InetSocketAddress address;
     private @Nullable List<String> hosts;
 
-    Client(Channel channel, RespLoop loop, Runnable resume) {
+    Client(Channel channel, RespLoop loop, ReplyMemory.Budgets budgets, Runnable resume) {
         this.channel = channel;
         this.loop = loop;
         this.resume = resume;
         this.output = new Output(channel, loop);
+        this.memory = new ReplyMemory(budgets, output);
     }
 
     /** Writes a reply that the edge has made, unless CLIENT REPLY has turned it off. */
@@ -67,6 +69,10 @@ final class Client {
 
     Output output() {
         return output;
+    }
+
+    ReplyMemory memory() {
+        return memory;
     }
 
     ConnectionState state() {

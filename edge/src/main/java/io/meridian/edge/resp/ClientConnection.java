@@ -38,9 +38,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean isClosing;
     private boolean isLingering;
 
-    ClientConnection(Services services, RespLoop loop, Channel channel) {
+    ClientConnection(Services services, RespLoop loop, ReplyMemory.Budgets budgets, Channel channel) {
         this.channel = channel;
-        this.client = new Client(channel, loop, this::advance);
+        this.client = new Client(channel, loop, budgets, this::advance);
         this.session = new ProxySession(services, client);
         this.input = new ClientInput(session, client, services.settings().requestBytesMax());
     }
@@ -128,7 +128,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     // ---------------------------------------------------------------- stalled clients
 
     private void watchIfNeeded() {
-        if (timer == null && !isLingering && channel.isOpen() && (isClosing || isNotReading() || input.holdsBudget())) {
+        boolean holdsMemory = isClosing
+                || isNotReading()
+                || input.holdsBudget()
+                || client.memory().awaitsReading();
+        if (timer == null && !isLingering && channel.isOpen() && holdsMemory) {
             long activityBefore = activity;
             long unreadBefore = channel.bytesBeforeWritable();
             timer = channel.eventLoop()
@@ -143,7 +147,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private void check(long activityBefore, long unreadBefore) {
         timer = null;
         boolean isIdle = activity == activityBefore && channel.bytesBeforeWritable() == unreadBefore;
-        if (isIdle && (isClosing || input.blocksOthers() || (isNotReading() && !input.wantsMore(false)))) {
+        boolean blocksOthers = input.blocksOthers() || client.memory().awaitsReading();
+        if (isIdle && (isClosing || blocksOthers || (isNotReading() && !input.wantsMore(false)))) {
             close();
         } else {
             updateAutoRead();

@@ -6,6 +6,7 @@ import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.common.Frontend;
 import io.meridian.edge.origin.Origins;
+import io.meridian.engine.ByteBudget;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.resp.InputBudget;
 import io.meridian.resp.RespLoop;
@@ -22,6 +23,9 @@ public final class EdgeRespFrontend implements Frontend {
     /** The input of one client that sends a long pipeline before it reads the replies. */
     private static final long WAITING_INPUT_BYTES_MAX = 64L << 20;
 
+    private static final long PREFETCHED_BYTES_MAX = 16 << 20;
+    private static final long UNSENT_BYTES_MAX = 16 << 20;
+
     // The heap size divided by these is the budget of all clients together.
     private static final int WAITING_INPUT_SHARE = 4;
     private static final int LARGE_REQUEST_SHARE = 16;
@@ -29,6 +33,8 @@ public final class EdgeRespFrontend implements Frontend {
     private final Services services;
     private final InputBudget inputBudget;
     private final RequestBudget requestBudget;
+    private final ReplyMemory.Budgets replyBudgets =
+            new ReplyMemory.Budgets(new ByteBudget(PREFETCHED_BYTES_MAX), new ByteBudget(UNSENT_BYTES_MAX));
     private final Map<EventLoop, RespLoop> loops = new ConcurrentHashMap<>();
 
     public EdgeRespFrontend(
@@ -46,7 +52,7 @@ public final class EdgeRespFrontend implements Frontend {
 
     private void serve(Channel channel) {
         RespLoop loop = loops.computeIfAbsent(channel.eventLoop(), _ -> new RespLoop(inputBudget, requestBudget));
-        channel.pipeline().addLast(new ClientConnection(services, loop, channel));
+        channel.pipeline().addLast(new ClientConnection(services, loop, replyBudgets, channel));
     }
 
     @Override

@@ -36,9 +36,13 @@ final class Output {
     void write(Reply reply, int protocol) {
         RespWriter writer = loop.borrow();
         writer.write(reply, protocol);
-        reserve(writer.length()).writeBytes(writer.array(), 0, writer.length());
+        // A channel frees only whole buffers, and only that shows that a slow client is still reading.
+        for (int from = 0; from < writer.length(); from += CHUNK_BYTES) {
+            int length = Math.min(CHUNK_BYTES, writer.length() - from);
+            reserve(length).writeBytes(writer.array(), from, length);
+            submitIfFull();
+        }
         loop.recycle(writer);
-        submitIfFull();
     }
 
     /** Writes a command as an array, even if it was inline, so that the origin cannot split it differently. */
@@ -93,9 +97,15 @@ final class Output {
         }
     }
 
-    /** Flushes, and runs the action once everything has been sent or the channel has failed. */
-    void flushThen(Runnable action) {
+    /** Runs the action once everything written so far has been sent, or the channel has failed. */
+    void whenSent(Runnable action) {
         submit();
-        var _ = channel.writeAndFlush(channel.alloc().ioBuffer(0)).addListener(_ -> action.run());
+        needsFlush = true;
+        var _ = channel.write(channel.alloc().ioBuffer(0)).addListener(_ -> action.run());
+    }
+
+    void flushThen(Runnable action) {
+        whenSent(action);
+        flush();
     }
 }

@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** Writes the response to one request: the edge's own, or an origin's as it arrives. Confined to the event loop. */
-final class Responder {
+final class Responder implements CachedReads.Recipient {
     private final RestClient client;
     private final ChannelHandlerContext context;
     private final ResponseWire wire;
@@ -50,7 +50,8 @@ final class Responder {
     }
 
     /** Runs an action for this request on its event loop. Safe for any thread. */
-    void execute(Runnable action) {
+    @Override
+    public void execute(Runnable action) {
         loop().execute(() -> orAbort(action));
     }
 
@@ -69,7 +70,8 @@ final class Responder {
     }
 
     /** Whether a response of this size may wait in memory for the client to read it. */
-    boolean canHold(long bytes) {
+    @Override
+    public boolean canHold(long bytes) {
         return wire.mayRespond(true) && unsent.hasCapacity(bytes);
     }
 

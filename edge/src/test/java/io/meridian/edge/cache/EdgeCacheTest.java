@@ -55,7 +55,16 @@ class EdgeCacheTest {
         if (!result.isDone()) {
             world.settle();
         }
-        return describe(result);
+        return deliver(request, result);
+    }
+
+    /** Counts a reply as usage, as a frontend does. */
+    private static String deliver(ReadRequest request, CompletableFuture<ReadResult> result) {
+        HitBatch usage = new HitBatch();
+        if (result.getNow(null) instanceof Served served) {
+            usage.add(request.line(), served, 1);
+        }
+        return usage.tryCount() ? describe(result) : "bypass";
     }
 
     private String get(String token, String key) {
@@ -87,9 +96,10 @@ class EdgeCacheTest {
         List<CompletableFuture<ReadResult>> results = IntStream.range(0, 10)
                 .mapToObj(_ -> world.cache.read(request(TOKEN, "k")))
                 .toList();
+        world.settle();
+        assertThat(results).map(result -> deliver(request(TOKEN, "k"), result)).containsOnly("miss 0");
         world.run(1_500);
 
-        assertThat(results).map(EdgeCacheTest::describe).containsOnly("miss 0");
         assertThat(origin.reads).isEqualTo(1);
         assertThat(origin.reportedHits).isEqualTo(9);
         assertThat(world.counters.total(EdgeEvent.SHARED_MISS)).isEqualTo(9);

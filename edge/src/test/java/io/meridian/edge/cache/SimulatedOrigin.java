@@ -38,7 +38,12 @@ final class SimulatedOrigin {
     /** Whether the replica hears nothing from its leader. */
     boolean isCutOff;
 
+    boolean holdsInvalidations;
+
     long hitsAllowed = Long.MAX_VALUE;
+    /** How many log entries the replica applies between reading a key and writing the reply's token. */
+    int entriesDuringRead;
+
     int paddingBytes;
     int logins;
     int reads;
@@ -158,20 +163,21 @@ final class SimulatedOrigin {
         private Reply read(String key) {
             reads++;
             tracked.add(key);
-            WriteLog.Write last = log.lastOf(key, applied);
+            int readAt = applied - entriesDuringRead;
+            WriteLog.Write last = log.lastOf(key, readAt);
             long ttlMillis = last.expiresAtMillis() - clock.getAsLong();
             if (ttlMillis <= 0) {
                 return new Reply.Failure("ERR not cacheable: the expiry of its keys is uncertain");
             }
             // A real origin may read an entry before it has passed that entry's changes on.
-            String covered = WriteLog.position(applied - applied % 2).text();
+            String covered = WriteLog.position(readAt - readAt % 2).text();
             String token = WriteLog.position(applied).text();
             Reply value = Reply.Bulk.of(last.index() + " ".repeat(paddingBytes));
             return new Fill(value, ttlMillis, covered, token, stalenessMillis(), "us", name).toReply();
         }
 
         private void changed(String key) {
-            if (tracked.remove(key)) {
+            if (!holdsInvalidations && tracked.remove(key)) {
                 push(new Reply.Push(
                         List.of(Reply.Bulk.of("invalidate"), new Reply.Array(List.of(Reply.Bulk.of(key))))));
             }
