@@ -93,7 +93,7 @@ public final class EdgeCache implements AutoCloseable {
 
     /**
      * Invalidates a write's keys for all credentials of its database, fills in flight included. Call it when the
-     * write's reply arrives or is lost, before the client learns of that.
+     * write's reply arrives, before the client gets it.
      */
     public void wrote(int databaseId, WrittenKeys keys) {
         context.databases().wrote(databaseId, keys);

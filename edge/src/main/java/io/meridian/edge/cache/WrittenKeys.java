@@ -17,9 +17,9 @@ import java.util.Set;
  */
 public final class WrittenKeys {
     public static final WrittenKeys NONE = new WrittenKeys(List.of(), false);
+    public static final WrittenKeys ALL = new WrittenKeys(List.of(), true);
 
     private static final int KEY_BYTES = 48;
-    private static final WrittenKeys ALL = new WrittenKeys(List.of(), true);
     private static final Set<String> CHANGE_ALL_KEYS = Set.of("FLUSHALL", "FLUSHDB", "SWAPDB");
 
     private final List<Bytes> keys;
@@ -48,6 +48,15 @@ public final class WrittenKeys {
             }
         }
         return new WrittenKeys(keys, false);
+    }
+
+    /** The keys of a WATCH, which count as written because no later read may see an older state of them. */
+    public static WrittenKeys ofWatch(Args line) {
+        return new WrittenKeys(line.bytesFrom(1).stream().map(Bytes::copy).toList(), false);
+    }
+
+    public boolean isAll() {
+        return isAll;
     }
 
     public boolean isEmpty() {

@@ -119,7 +119,7 @@ final class OriginConnection extends ByteToMessageDecoder {
             output.write(line);
             return;
         }
-        WrittenKeys keys = kind == Kind.WRITE ? WrittenKeys.of(line) : WrittenKeys.NONE;
+        WrittenKeys keys = keysOf(kind, line);
         Args kept = kind.needsArguments() ? line.retained() : NO_ARGUMENTS;
         relay.expect(new SentCommand.Passed(kind, command, kept, line.count() - 1, keys, isBarrier, rewrite));
         // The edge discards the replies that the client has turned off, because it needs them itself.
@@ -131,6 +131,14 @@ final class OriginConnection extends ByteToMessageDecoder {
             // Only the origin knows whether the client is now in the anonymous database, or in none.
             requestReport();
         }
+    }
+
+    /** A pool may watch on one connection and read on another, where an old entry would pass for the watched value. */
+    private static WrittenKeys keysOf(Kind kind, Args line) {
+        if (kind == Kind.WATCH) {
+            return WrittenKeys.ofWatch(line);
+        }
+        return kind == Kind.WRITE ? WrittenKeys.of(line) : WrittenKeys.NONE;
     }
 
     /** Answers a command with an error of the edge's, at its place among the replies. */

@@ -11,8 +11,6 @@ final class QueuedCommands {
     /** Beyond this, a transaction counts as a write to all keys. */
     private static final long KEY_BYTES_MAX = 1 << 20;
 
-    private static final WrittenKeys ALL_KEYS = WrittenKeys.of(Args.of("FLUSHALL"));
-
     private record Change(int index, SentCommand.Passed command) {}
 
     private final List<Change> changes = new ArrayList<>();
@@ -29,7 +27,7 @@ final class QueuedCommands {
             if (keyBytes > KEY_BYTES_MAX) {
                 written.clear();
             }
-            written.add(keyBytes > KEY_BYTES_MAX ? ALL_KEYS : command.keys());
+            written.add(keyBytes > KEY_BYTES_MAX ? WrittenKeys.ALL : command.keys());
         }
         hasRead |= command.kind() == Kind.READ;
         count++;

@@ -4,6 +4,7 @@ package io.meridian.edge.resp;
 import io.meridian.edge.cache.WrittenKeys;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.origin.MessageDecoder;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplyRelay {
     private static final Reply.Failure WRITE_LOST =
-            new Reply.Failure("UNKNOWN the edge lost its origin, and the command may have been applied");
+            FailureKind.UNKNOWN.failure("the edge lost its origin, and the command may have been applied");
     private static final Reply.Failure OTHER_LOST =
-            new Reply.Failure("CLUSTERDOWN the edge lost its origin, nothing was applied");
+            FailureKind.CLUSTERDOWN.failure("the edge lost its origin, nothing was applied");
 
     /** What happens to the bytes of a frame. */
     private enum Route {
@@ -202,12 +203,11 @@ final class ReplyRelay {
             queued.add(command);
             return;
         }
-        if (!isDenied) {
+        if (mayHaveTakenEffect(command)) {
             invalidateKeysOf(command);
         }
         Kind kind = command.kind();
         // Some take effect even if they fail: a rejected EXEC ends its transaction, and a failed WATCH aborts one.
-        // next.
         if (!isError || kind == Kind.SYNC || kind == Kind.WATCH || (kind == Kind.EXEC && state.isQueuing())) {
             state.apply(kind, command.line());
         }
@@ -219,7 +219,12 @@ final class ReplyRelay {
         }
     }
 
-    /** Also after most errors, because a script keeps what it wrote before it failed. */
+    /** True after most errors too, because a script keeps what it wrote before it failed. */
+    private boolean mayHaveTakenEffect(SentCommand.Passed command) {
+        return !isError
+                || !(isDenied || command.kind() == Kind.WATCH || command.keys().isAll());
+    }
+
     private void invalidateKeysOf(SentCommand.Passed command) {
         invalidate(command.keys());
         if (command.kind() == Kind.EXEC && queued != null) {
@@ -237,7 +242,8 @@ final class ReplyRelay {
     }
 
     /**
-     * Gives up the remaining commands, because no reply will arrive.
+     * Gives up the remaining commands, because no reply will arrive. Their keys are left to the origin's invalidations:
+     * only a reply shows that the client may write, and no level promises to see a write whose outcome is unknown.
      *
      * @param withErrors whether to answer them with errors, as far as that is possible
      */
@@ -246,7 +252,6 @@ final class ReplyRelay {
         for (SentCommand sent : unanswered) {
             mayReply &= !(sent instanceof SentCommand.Unfollowed);
             if (sent instanceof SentCommand.Passed command) {
-                invalidateKeysOf(command);
                 boolean mayWrite =
                         command.kind() != Kind.READ && !command.kind().needsArguments();
                 if (mayWrite && withErrors) {

@@ -24,6 +24,7 @@ sealed interface SentCommand {
      * @param command null if it is unknown
      * @param line empty unless its kind needs the arguments
      * @param argumentCount without the command's name
+     * @param keys whose entries are dropped before the reply is passed on
      * @param isBarrier whether later reads must follow it to the origin, instead of waiting for the cache
      * @param rewrite changes the reply, which must be short; null to pass it on as it is
      */

@@ -219,13 +219,5 @@ final class Dispatcher {
                 Responses.cacheFields((name, value) -> headers.set(name, value), Source.MISS, 0);
             }
         }
-
-        @Override
-        public void onNoResponse() {
-            Credential credential = request.credential();
-            if (credential != null) {
-                written.forEach(keys -> cache.wrote(credential, keys));
-            }
-        }
     }
 }

@@ -46,13 +46,10 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
             long declaredLength,
             boolean isRepeatable) {}
 
-    /** Learns what became of a request that was sent, before the client does. */
+    /** Sees the head of the response before the client does. */
     interface Observer {
         /** May add headers. */
         void onResponse(HttpResponse head);
-
-        /** The request may have run, but there will be no response. */
-        void onNoResponse();
     }
 
     private final TunnelPool pool;
@@ -179,7 +176,6 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
         } else if (message.isRepeatable()) {
             retry("the origin closed the connection");
         } else {
-            observer.onNoResponse();
             counters.count(EdgeEvent.UNKNOWN_OUTCOME);
             fail(OUTCOME_UNKNOWN);
         }
