@@ -119,7 +119,6 @@ final class CredentialCache {
     }
 
     void wrote(WrittenKeys keys) {
-        markUsed();
         LinkState now = state;
         if (now != null) {
             context.databases().wrote(now.databaseId(), keys);

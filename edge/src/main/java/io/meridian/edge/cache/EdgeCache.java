@@ -29,9 +29,6 @@ public final class EdgeCache implements AutoCloseable {
     private static final int LINKS_MAX = 4_096;
     private static final long WAITING_BYTES_MAX = 16 << 20;
 
-    /** The address under which the logins that writes cause are limited. */
-    private static final InetAddress WRITERS = InetAddress.ofLiteral("0.0.0.0");
-
     private final CacheContext context;
     private final EventLoopGroup loops;
     private final LoginLimits logins;
@@ -100,11 +97,11 @@ public final class EdgeCache implements AutoCloseable {
     }
 
     /**
-     * Like {@link #wrote(int, WrittenKeys)}, for a write whose database is unknown. Only a link tells it, so the first
-     * write of a credential that has not read opens one, and is itself left to the origin's invalidations.
+     * Like {@link #wrote(int, WrittenKeys)}, for a write whose database is unknown. If the credential has no link
+     * that tells it, the write is left to the origin's invalidations.
      */
-    public void wrote(Credential credential, WrittenKeys keys) {
-        CredentialCache cache = keys.isEmpty() ? null : cacheOf(credential, WRITERS);
+    public void wroteToUnknownDatabase(Credential credential, WrittenKeys keys) {
+        CredentialCache cache = credentials.get(credential);
         if (cache != null) {
             cache.wrote(keys);
         }

@@ -127,8 +127,8 @@ final class OriginConnection extends ByteToMessageDecoder {
         sentSinceFlush++;
         needsReport |= kind.changesSession();
         predict(kind);
-        if (kind == Kind.RESET && line.count() == 1) {
-            // Only the origin knows whether the client is now in the anonymous database, or in none.
+        if ((kind == Kind.RESET && line.count() == 1) || (kind.isLogin() && mayReport())) {
+            // Only the origin knows which database the client is now in, and so whose entries its writes invalidate.
             requestReport();
         }
     }
@@ -214,6 +214,10 @@ final class OriginConnection extends ByteToMessageDecoder {
         }
     }
 
+    private boolean mayReport() {
+        return isFollowed && !isOutputShutdown && !mayBeQueuing && !mayBeWatching && !mayBeListening;
+    }
+
     private void requestReport() {
         needsReport = false;
         reportsInFlight++;
@@ -237,8 +241,7 @@ final class OriginConnection extends ByteToMessageDecoder {
         if (relay.unanswered() == 0) {
             predictFromState();
         }
-        boolean mayReport = isFollowed && !isOutputShutdown && !mayBeQueuing && !mayBeWatching && !mayBeListening;
-        if (needsReport && mayReport && (isAwaited || relay.unanswered() <= sentSinceFlush)) {
+        if (needsReport && mayReport() && (isAwaited || relay.unanswered() <= sentSinceFlush)) {
             requestReport();
         }
         sentSinceFlush = 0;

@@ -237,7 +237,7 @@ final class ReplyRelay {
             state.knownDatabaseId()
                     .ifPresentOrElse(
                             id -> services.cache().wrote(id, keys),
-                            () -> services.cache().wrote(state.credential(), keys));
+                            () -> services.cache().wroteToUnknownDatabase(state.credential(), keys));
         }
     }
 

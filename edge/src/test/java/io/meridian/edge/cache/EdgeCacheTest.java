@@ -128,7 +128,7 @@ class EdgeCacheTest {
         world.runEdge();
         link().receive();
         origin.applyUpTo(write("k"));
-        world.cache.wrote(Credential.ofToken("1-writer"), WrittenKeys.of(Args.of("SET", "k", "v")));
+        world.cache.wroteToUnknownDatabase(Credential.ofToken("1-writer"), WrittenKeys.of(Args.of("SET", "k", "v")));
         CompletableFuture<ReadResult> late = world.cache.read(request(TOKEN, "k"));
         world.runEdge();
         link().deliver();
@@ -143,7 +143,7 @@ class EdgeCacheTest {
     void aWriteInvalidatesOnlyTheKeysThatItChangesInItsDatabase() {
         List.of("from", "to").forEach(key -> get(TOKEN, key));
         get("2-stranger", "to");
-        world.cache.wrote(Credential.ofToken(TOKEN), WrittenKeys.of(Args.of("COPY", "from", "to")));
+        world.cache.wroteToUnknownDatabase(Credential.ofToken(TOKEN), WrittenKeys.of(Args.of("COPY", "from", "to")));
         assertThat(get(TOKEN, "from")).isEqualTo("hit 0");
         assertThat(get(TOKEN, "to")).isEqualTo("miss 0");
 

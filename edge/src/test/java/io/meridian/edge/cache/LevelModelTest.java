@@ -138,7 +138,7 @@ class LevelModelTest {
             if (random.nextInt(3) == 0 && world.cache.knows(writer, InetAddress.getLoopbackAddress(), List.of())) {
                 // An origin replies to a write once it has applied it.
                 world.origins.forEach(origin -> origin.applyUpTo(index));
-                world.cache.wrote(writer, WrittenKeys.of(Args.of("SET", key, "value")));
+                world.cache.wroteToUnknownDatabase(writer, WrittenKeys.of(Args.of("SET", key, "value")));
                 writtenThroughEdge.put(key, index);
             }
         }
