@@ -87,6 +87,19 @@ class EdgeRespClientsIT {
     }
 
     @Test
+    void ioredisConnectsDuringAnOutage() {
+        Program node = Program.requireNode();
+        try (Jedis jedis = new Jedis(URI.create(url))) {
+            jedis.set("city", "Lima");
+            awaitHit(() -> assertThat(jedis.get("city")).isEqualTo("Lima"));
+        }
+        edge.link(0).refuse();
+        edge.awaitOutage();
+
+        node.runChecks("js/edge-outage.mjs", 1, Map.of("REDIS_URL", url));
+    }
+
+    @Test
     void lettuceBlocksSubscribesAndMultiplexes() throws Exception {
         try (RedisClient client = RedisClient.create(url);
                 var shared = client.connect();

@@ -4,7 +4,9 @@ package io.meridian.edge.resp;
 import io.meridian.edge.cache.ReadResult;
 import io.meridian.edge.link.Credential;
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.RedisVersion;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Shard;
@@ -22,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The replies that the edge gives itself: about its cache and its address, and during an outage. */
 final class LocalReplies {
+    /** What clients such as ioredis read from INFO before they send any other command. */
+    private static final Reply OUTAGE_INFO = new Reply.Verbatim(
+            "txt",
+            Bytes.of("# Server\r\nredis_version:" + RedisVersion.COMPATIBLE
+                    + "\r\nredis_mode:standalone\r\n\r\n# Persistence\r\nloading:0\r\n"));
+
     private final Services services;
     private final Client client;
     private final ConnectionState state;
@@ -132,6 +140,7 @@ final class LocalReplies {
         }
         return switch (name) {
             case "PING", "ECHO" -> line.count() == 1 ? Reply.PONG : new Reply.Bulk(line.bytesAt(1));
+            case "INFO" -> line.count() == 1 ? OUTAGE_INFO : null;
             case "READONLY", "READWRITE" -> Reply.OK;
             default -> null;
         };
