@@ -166,6 +166,20 @@ class EdgeRestIT {
 
     @Test
     @Tag("long")
+    void aGraphqlQuerySaysMiss() {
+        Response query = edge.post("/graphql", "{\"query\":\"{redisPing}\"}");
+        Response mutation = edge.post("/graphql", "{\"query\":\"mutation{redisIncr(key:\\\"n\\\")}\"}");
+
+        assertThat(List.of(query.status(), mutation.status())).containsOnly(200);
+        assertThat(query.headers())
+                .containsEntry("meridian-cache", "miss")
+                .containsEntry("age", "0")
+                .containsEntry("cache-control", "private");
+        assertThat(sourceOf(mutation)).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
     void unfinishedRequestsWithLargeHeadsAreBoundedAndSpareOrdinaryOnes() throws IOException {
         String[] headers = Collections.nCopies(2_000, "a: b").toArray(String[]::new);
         String unfinished = edge.request("POST", "/echo", "hello", headers).replaceFirst("hello$", "");

@@ -23,6 +23,7 @@ import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.rest.parse.RequestParser;
 import io.meridian.rest.signature.RequestNonce;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
@@ -215,9 +216,17 @@ final class Dispatcher {
                 written.forEach(keys -> cache.wrote(databaseId, keys));
             }
             positions.record(request, session, Position.parse(headers.get(ResponseEncoder.SYNC_TOKEN, "")));
-            if (isRead) {
+            if (isRead || (databaseId == null && isGraphqlResult(headers))) {
                 Responses.cacheFields((name, value) -> headers.set(name, value), Source.MISS, 0);
             }
+        }
+
+        /** The edge does not parse GraphQL. A subscription's event stream keeps its own Cache-Control. */
+        private boolean isGraphqlResult(HttpHeaders response) {
+            RestRequest head = request.head();
+            return head.path().equals(RestPaths.GRAPHQL)
+                    && RestPaths.COMMAND_METHODS.contains(head.method())
+                    && !response.contains(HttpHeaderNames.CACHE_CONTROL);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 public final class RestPaths {
     public static final String PIPELINE = "/pipeline";
     public static final String TRANSACTION = "/multi-exec";
+    public static final String GRAPHQL = "/graphql";
     public static final String LIVE = "/livez";
     public static final String READY = "/readyz";
     public static final String DESCRIPTION = "/openapi.json";
