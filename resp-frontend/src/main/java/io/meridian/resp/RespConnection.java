@@ -226,9 +226,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         if (args.count() == 0) {
             return true;
         }
-        if (args.isWord(0, "POST") || args.isWord(0, "HOST:")) {
-            // A browser was tricked into sending an HTTP request, whose body may contain commands (server.c,
-            // securityWarningCommand).
+        if (RespInput.isHttp(args)) {
+            // The body may contain commands (server.c, securityWarningCommand).
             if (loop.mayWarn()) {
                 LOG.warn("possible cross-protocol attack from {}: connection closed", remoteAddress());
             }

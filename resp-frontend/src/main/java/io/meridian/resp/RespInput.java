@@ -30,6 +30,11 @@ public final class RespInput {
         this.decoder = new RespDecoder(requestBytesMax);
     }
 
+    /** Whether a command is a line of an HTTP request, which a browser may have been tricked into sending. */
+    public static boolean isHttp(Args line) {
+        return line.isWord(0, "POST") || line.isWord(0, "HOST:");
+    }
+
     /** Sets whether the connection is authenticated, and so may send large commands. */
     public void setAuthenticated(boolean isAuthenticated) {
         authenticated = isAuthenticated;

@@ -10,9 +10,8 @@ import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestFormat;
 import io.meridian.rest.message.RestLimits;
-import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
-import io.meridian.rest.parse.RequestParser;
+import io.meridian.rest.parse.RequestLines;
 import io.meridian.rest.transport.StrictRequestDecoder;
 import io.meridian.router.RouterSession;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -65,30 +64,21 @@ record ParsedCommands(
 
     static ParsedCommands of(RestRequest request, RestFormat format, RestConnection connection, RouterSession session)
             throws RestException {
-        RequestParser plain = connection.server().parser();
-        RequestParser reader = format.base64Request() ? plain.forBase64() : plain;
         String path = request.path();
-        byte[] body = request.body().array();
         if (!path.isEmpty() && path.charAt(0) != '/') {
             throw RestException.badRequest(StrictRequestDecoder.MALFORMED + ": the path does not start with a slash");
-        }
-        if (path.equals(RestPaths.PIPELINE)) {
-            return new ParsedCommands(Form.PIPELINE, format, reader.commands(body));
-        }
-        if (path.equals(RestPaths.TRANSACTION)) {
-            return new ParsedCommands(Form.TRANSACTION, format.ofTransaction(), reader.commands(body));
         }
         Optional<EventFeed> feed = EventFeed.of(request, format.base64Request(), connection, session);
         if (feed.isPresent()) {
             return of(feed.get(), format);
         }
-        if (path.equals("/") || path.isEmpty()) {
-            List<Args> read = reader.commandOrText(body);
-            return read.size() > 1
-                    ? new ParsedCommands(Form.TRANSACTION, format.ofTransaction(), read)
-                    : new ParsedCommands(Form.SINGLE, format, List.of(reader.checked(read.getFirst())));
-        }
-        return new ParsedCommands(Form.SINGLE, format, List.of(reader.fromPath(path, request.query(), body)));
+        RequestLines read = RequestLines.of(
+                request, request.body().array(), format, connection.server().parser());
+        return switch (read.form()) {
+            case SINGLE -> new ParsedCommands(Form.SINGLE, format, read.lines());
+            case PIPELINE -> new ParsedCommands(Form.PIPELINE, format, read.lines());
+            case TRANSACTION -> new ParsedCommands(Form.TRANSACTION, format.ofTransaction(), read.lines());
+        };
     }
 
     static ParsedCommands of(EventFeed feed, RestFormat format) {

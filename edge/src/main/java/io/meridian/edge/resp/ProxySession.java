@@ -4,8 +4,11 @@ package io.meridian.edge.resp;
 import io.meridian.edge.cache.EdgeCache;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.engine.Args;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
+import io.meridian.resp.RespInput;
+import io.meridian.router.edge.protocol.EdgeRequests;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +72,8 @@ final class ProxySession {
      * @return false if the command has to wait; it had no effect then
      */
     boolean offer(Args line) {
-        if (line.isWord(0, "POST") || line.isWord(0, "HOST:")) {
-            // A browser was tricked into sending an HTTP request, whose body may contain commands.
+        if (RespInput.isHttp(line)) {
+            // The body may contain commands.
             close();
             return true;
         }
@@ -153,7 +156,7 @@ final class ProxySession {
         } else if (origin == null) {
             connect();
             return false;
-        } else if (line.count() > 1 && line.isWord(0, "MERIDIAN") && line.isWord(1, "EDGE")) {
+        } else if (EdgeRequests.isEdgeCommand(line)) {
             // A client must not replace the address that the edge has reported for it.
             origin.refuse(NOT_FOR_CLIENTS);
         } else {
@@ -252,7 +255,7 @@ final class ProxySession {
     }
 
     private static Reply.Failure unavailable(@Nullable String reason) {
-        return new Reply.Failure("CLUSTERDOWN " + reason + ", nothing was applied");
+        return FailureKind.CLUSTERDOWN.failure(reason + ", nothing was applied");
     }
 
     /** Handles the end of a connection to an origin. The next command that needs one dials again. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how a request is served: by the edge itself, from the cache, or by an origin. Whatever is unusual about a
- * request sends it to an origin, so that the origin words the error. Thread-safe.
+ * request sends it to an origin, so that the origin returns the error. Thread-safe.
  */
 final class Dispatcher {
     private final EdgeCache cache;
@@ -82,8 +82,8 @@ final class Dispatcher {
 
     /** Passes on a request whose body is too large to buffer. */
     void stream(EdgeRequest request, RequestBody start, long length, Responder responder, Consumer<Exchange> starter) {
-        RequestCommands commands = RequestCommands.ofStreamed(request.head(), parser, table);
-        new Call(request, start, commands, responder, starter).proxy(true, length, false);
+        List<WrittenKeys> keys = RequestCommands.keysOfStreamed(request.head(), parser, table);
+        new Call(request, start, RequestCommands.NONE, responder, starter).proxy(keys, true, length, false);
     }
 
     /** One request on its way to the cache or an origin. Confined to its client's event loop. */
@@ -191,11 +191,11 @@ final class Dispatcher {
             // Without a token the request may be signed, and an origin refuses a signature that it has seen.
             boolean isRepeatable = (isRead && request.credential() != null)
                     || request.head().method().equals(HttpMethod.OPTIONS);
-            proxy(false, -1, isRepeatable);
+            proxy(commands.writtenKeys(), false, -1, isRepeatable);
         }
 
-        void proxy(boolean isStreamed, long declaredLength, boolean isRepeatable) {
-            written = commands.writtenKeys();
+        void proxy(List<WrittenKeys> keys, boolean isStreamed, long declaredLength, boolean isRepeatable) {
+            written = keys;
             // The response may take long, or be an endless stream.
             commands = RequestCommands.NONE;
             ProxiedRequest.Message message = new ProxiedRequest.Message(

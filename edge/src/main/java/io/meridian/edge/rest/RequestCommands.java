@@ -10,6 +10,8 @@ import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestFormat;
 import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
+import io.meridian.rest.parse.RequestLines;
+import io.meridian.rest.parse.RequestLines.Form;
 import io.meridian.rest.parse.RequestParser;
 import java.util.List;
 
@@ -18,54 +20,30 @@ record RequestCommands(Form form, RestFormat format, List<Args> lines) {
     /** For a request without commands, or with malformed ones: only an origin knows what to do with it. */
     static final RequestCommands NONE = new RequestCommands(Form.SINGLE, RestFormat.JSON, List.of());
 
-    /** Stands for commands that may write any key. */
-    private static final RequestCommands ANY_WRITE =
-            new RequestCommands(Form.SINGLE, RestFormat.JSON, List.of(Args.of("FLUSHALL")));
-
     private static final byte[] NO_BODY = new byte[0];
 
-    /** How the replies are arranged in the response. */
-    enum Form {
-        SINGLE,
-        PIPELINE,
-        TRANSACTION
-    }
-
     /** Parses a complete request. The path of another API, such as the queue's, yields an unknown command. */
-    static RequestCommands of(RestRequest request, byte[] body, RequestParser plain) {
+    static RequestCommands of(RestRequest request, byte[] body, RequestParser parser) {
         String path = request.path();
         if (!RestPaths.COMMAND_METHODS.contains(request.method()) || !(path.isEmpty() || path.startsWith("/"))) {
             return NONE;
         }
         try {
             RestFormat format = RestFormat.of(path, request.headers());
-            RequestParser parser = format.base64Request() ? plain.forBase64() : plain;
-            return switch (path) {
-                case RestPaths.PIPELINE -> new RequestCommands(Form.PIPELINE, format, parser.commands(body));
-                case RestPaths.TRANSACTION -> new RequestCommands(Form.TRANSACTION, format, parser.commands(body));
-                case "", "/" -> {
-                    List<Args> lines = parser.commandOrText(body);
-                    yield new RequestCommands(lines.size() > 1 ? Form.TRANSACTION : Form.SINGLE, format, lines);
-                }
-                default ->
-                    new RequestCommands(Form.SINGLE, format, List.of(parser.fromPath(path, request.query(), body)));
-            };
+            RequestLines read = RequestLines.of(request, body, format, parser);
+            return new RequestCommands(read.form(), format, read.lines());
         } catch (RestException _) {
-            // The origin words the error.
+            // The origin returns the error.
             return NONE;
         }
     }
 
     /** Assumes the worst of a body that is too large to buffer, unless the path shows that it writes no key. */
-    static RequestCommands ofStreamed(RestRequest request, RequestParser parser, CommandTable table) {
-        boolean mayWrite =
-                switch (request.path()) {
-                    case "", "/", RestPaths.PIPELINE, RestPaths.TRANSACTION -> true;
-                    default ->
-                        of(request, NO_BODY, parser).lines.stream()
-                                .anyMatch(line -> table.find(line).orElse(null) instanceof Command.Write);
-                };
-        return mayWrite ? ANY_WRITE : NONE;
+    static List<WrittenKeys> keysOfStreamed(RestRequest request, RequestParser parser, CommandTable table) {
+        boolean mayWrite = RequestLines.areInBody(request.path())
+                || of(request, NO_BODY, parser).lines.stream()
+                        .anyMatch(line -> table.find(line).orElse(null) instanceof Command.Write);
+        return mayWrite ? List.of(WrittenKeys.ALL) : List.of();
     }
 
     boolean areReads(CommandTable table) {

@@ -14,6 +14,7 @@ import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestFormat;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
+import io.meridian.rest.parse.RequestLines;
 import io.meridian.router.consistency.LastRead;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ final class Responses {
         if (format.resp2()) {
             return resp2(replies);
         }
-        return commands.form() == RequestCommands.Form.SINGLE
+        return commands.form() == RequestLines.Form.SINGLE
                 ? JSON.get().single(replies.getFirst(), format.base64())
                 : JSON.get().many(replies, format.base64());
     }

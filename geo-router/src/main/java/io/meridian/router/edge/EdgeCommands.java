@@ -14,6 +14,7 @@ import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RouterErrors;
+import io.meridian.router.edge.protocol.EdgeRequests;
 import io.meridian.router.edge.protocol.SessionState;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.Proxies;
@@ -84,11 +85,8 @@ public final class EdgeCommands {
 
     /** Whether a command is for {@link #offer}. On a cache link every command is. */
     public boolean handles(Args line) {
-        return link != null || (isEdgeCommand(line) && login.frontend().equals(Frontend.RESP));
-    }
-
-    private static boolean isEdgeCommand(Args line) {
-        return line.count() > NAME && line.isWord(0, "MERIDIAN") && line.isWord(1, "EDGE");
+        return link != null
+                || (EdgeRequests.isEdgeCommand(line) && login.frontend().equals(Frontend.RESP));
     }
 
     /** Offers a command; returns false if it must be offered again after {@code Connection.resume}. */
@@ -98,7 +96,7 @@ public final class EdgeCommands {
             return backpressure.apply();
         }
         try {
-            if (!isEdgeCommand(line)) {
+            if (!EdgeRequests.isEdgeCommand(line)) {
                 throw new CommandException("ERR a cache link accepts only MERIDIAN EDGE commands");
             }
             requireAllowed();

@@ -17,6 +17,11 @@ import java.util.Optional;
 public final class EdgeRequests {
     private EdgeRequests() {}
 
+    /** Whether a line is MERIDIAN EDGE with a subcommand. */
+    public static boolean isEdgeCommand(Args line) {
+        return line.count() > 2 && line.isWord(0, "MERIDIAN") && line.isWord(1, "EDGE");
+    }
+
     /** Whether {@link #read} accepts a command. A partition's records are not in the keyspace. */
     public static boolean isCacheable(Command command, Args line) {
         return command.spec().has(Flag.CACHEABLE) && !PartitionReads.mayNamePartition(command, line);
