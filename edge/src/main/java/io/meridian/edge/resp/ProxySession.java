@@ -27,8 +27,9 @@ final class ProxySession {
 
     private static final Reply.Failure NOT_FOR_CLIENTS =
             new Reply.Failure("ERR MERIDIAN EDGE is not available through an edge");
-    private static final Reply.Failure SHARD_IN_MULTI =
-            new Reply.Failure("ERR an edge does not describe the cluster inside a transaction");
+    private static final Reply.Failure TOPOLOGY_UNAVAILABLE =
+            new Reply.Failure("ERR an edge does not support this CLUSTER subcommand in the connection's current state,"
+                    + " such as inside MULTI");
 
     private final Services services;
     private final Client client;
@@ -129,7 +130,7 @@ final class ProxySession {
             }
         }
         if (origin != null && kind == Kind.SHARD && (state.isQueuing() || !isFollowed)) {
-            origin.refuse(SHARD_IN_MULTI);
+            origin.refuse(TOPOLOGY_UNAVAILABLE);
             return true;
         }
         return pass(command, line, true);
@@ -279,7 +280,7 @@ final class ProxySession {
             isConfirmed = true;
         } else if (attempts >= ATTEMPTS_MAX) {
             attempts = 0;
-            outage = unavailable("this edge's origin closes its connections");
+            outage = unavailable("this edge's origin closed " + ATTEMPTS_MAX + " connections in a row");
         }
         client.output().flush();
         client.resume();
