@@ -7,6 +7,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.ExpiryQuery;
+import io.meridian.engine.entry.Replica;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.consistency.LastRead;
 import io.meridian.router.edge.protocol.EdgeRequests;
@@ -59,7 +60,8 @@ final class LinkReads {
         if (!EdgeRequests.isCacheable(command, line)) {
             throw new CommandException(notCacheable("the command's reply depends on more than its keys"));
         }
-        String group = groupOf(command, line);
+        GroupRoute route = routeOf(command, line);
+        String group = route.name();
         DatabasePosition before = progress.position();
         DatabasePosition.InGroup followed = before.in(group)
                 .orElseThrow(() -> new CommandException(notCacheable("this node does not follow group " + group)));
@@ -67,6 +69,9 @@ final class LinkReads {
             // The edge would take the old state for the one in the last push.
             progress.pushSoon();
             throw new CommandException(notCacheable("this node has switched to a replica that is further behind"));
+        }
+        if (followed.delivered().index() < watchedIndex(route)) {
+            throw new CommandException(notCacheable("this node is behind the state that an open WATCH has seen"));
         }
         select(number);
         ExpiryQuery.mark(line);
@@ -83,14 +88,21 @@ final class LinkReads {
         parts.client().clientState().select(Math.clamp(number, -1, Integer.MAX_VALUE));
     }
 
-    private String groupOf(Command command, Args line) {
+    /** An edge serves a fill to sessions too, which must see nothing older than this; see {@code OpenWatches}. */
+    private long watchedIndex(GroupRoute route) {
+        Replica.ReadPosition watched =
+                route.watches().newest(parts.client().clientState().databaseId());
+        return watched == null ? 0 : route.view().minIndexOf(watched.incarnation(), watched.index());
+    }
+
+    private GroupRoute routeOf(Command command, Args line) {
         RoutedLayout layout = parts.routing().newest();
         Set<GroupRoute> routes = new HashSet<>();
         command.spec().forEachKey(line, at -> routes.add(layout.of(line.bytesAt(at))));
         if (routes.size() != 1) {
             throw new CommandException(notCacheable("its keys are not in one group"));
         }
-        return routes.iterator().next().name();
+        return routes.iterator().next();
     }
 
     private Reply fill(Reply packed, DatabasePosition before, DatabasePosition.InGroup followed, int requestBytes) {

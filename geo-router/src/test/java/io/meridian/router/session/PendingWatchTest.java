@@ -7,8 +7,11 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.metadata.Consistency;
+import io.meridian.router.RouterSession;
 import io.meridian.router.Routers;
 import io.meridian.router.common.Frontend;
+import io.meridian.router.edge.protocol.EdgeRequests;
+import io.meridian.router.edge.protocol.Fill;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.RemoteLeaderFixture;
 import io.meridian.router.testing.SilentConnection;
@@ -75,6 +78,31 @@ class PendingWatchTest extends RemoteLeaderFixture {
         apply(5);
 
         assertThat(shown).containsExactly(Reply.Bulk.of("5"));
+    }
+
+    /** A cache link's reads are eventual, but an edge serves their replies to sessions too. */
+    @Test
+    void noEdgeCachesAStateOlderThanAWatchAnsweredByTheLeader() {
+        apply(3);
+        replica.follow("home");
+        claimIndex(4);
+        send("WATCH k");
+        time.pass(LOCAL_WAIT_MILLIS);
+        answerWatchFromLeader(5);
+        List<Reply> shown = new ArrayList<>();
+        RouterSession link = Routers.loopContextOf(session).open(Frontend.RESP, new SilentConnection());
+        link.execute(EdgeRequests.linkAnonymously(), _ -> {});
+        time.settle();
+
+        link.execute(EdgeRequests.read(0, Args.of("GET", "k")), shown::add);
+        time.settle();
+        assertThat(shown).singleElement().asString().contains("not cacheable", "WATCH");
+
+        replica.lead(true);
+        apply(5);
+        link.execute(EdgeRequests.read(0, Args.of("GET", "k")), shown::add);
+        time.settle();
+        assertThat(Fill.of(shown.getLast()).reply()).isEqualTo(Reply.Bulk.of("5"));
     }
 
     /** Otherwise one watch would prevent a partitioned node from answering any session. */
