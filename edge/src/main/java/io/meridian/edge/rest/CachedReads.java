@@ -44,7 +44,7 @@ final class CachedReads implements Exchange {
 
     /** Receives the outcome; exactly one method is called, unless the reads are cancelled. */
     interface Outcome {
-        void served(List<ReadResult.Served> results, Position position, long bytes);
+        void served(List<ReadResult.Served> results, Position position);
 
         void bypass();
 
@@ -130,7 +130,7 @@ final class CachedReads implements Exchange {
 
     private void finish() {
         if (recipient.canHold(bytes) && usage.tryCount()) {
-            outcome.served(results, position, bytes);
+            outcome.served(results, position);
         } else {
             outcome.bypass();
         }

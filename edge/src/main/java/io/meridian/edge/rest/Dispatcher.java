@@ -157,19 +157,8 @@ final class Dispatcher {
         }
 
         @Override
-        public void served(List<ReadResult.Served> results, Position position, long bytes) {
-            if (!responder.canHold(bytes)) {
-                bypass();
-                return;
-            }
-            for (ReadResult.Served result : results) {
-                counters.count(
-                        switch (result.source()) {
-                            case HIT -> EdgeEvent.HIT;
-                            case MISS -> EdgeEvent.MISS;
-                            case STALE -> EdgeEvent.STALE;
-                        });
-            }
+        public void served(List<ReadResult.Served> results, Position position) {
+            results.forEach(result -> counters.count(result.source().event()));
             positions.record(request, session, position);
             responder.respond(Responses.served(commands, results, position));
         }

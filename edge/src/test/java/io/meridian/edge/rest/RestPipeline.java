@@ -57,7 +57,7 @@ public final class RestPipeline implements CachedReads.Recipient, CachedReads.Ou
     }
 
     @Override
-    public void served(List<ReadResult.Served> results, Position next, long bytes) {
+    public void served(List<ReadResult.Served> results, Position next) {
         position = next;
         outcome = results.stream()
                 .map(served -> ((Reply.Bulk) served.reply()).bytes().toString())
