@@ -254,10 +254,14 @@ final class GraphqlIT {
         tooMany.forEach((document, what) -> graphql.run(document, large).isRefused(400, "LIMIT_EXCEEDED", what));
         graphql.run("mutation ($v: String!) { redisSAdd(key: `n`, members: [" + "$v ".repeat(10) + "]) }", large)
                 .isRefused(400, "LIMIT_EXCEEDED", "each use of a variable");
-        String digits = "1".repeat(5_000);
-        for (String string : List.of("`a`", "`\\u0041\\``", "```a`\\```#```")) {
+        String digits = "1".repeat(40_000);
+        for (String string : List.of("`a`", "`\\u0041\\``", "```a`\\```#```", "```a\\```")) {
             graphql.run("{ redisLIndex(key: %s, index: %s) }".formatted(string, digits))
-                    .isRefused(400, "LIMIT_EXCEEDED", "consecutive digits");
+                    .isRefused(400, "LIMIT_EXCEEDED", "characters in numbers");
+        }
+        for (String number : List.of("1".repeat(50), "1e" + "1".repeat(48))) {
+            graphql.run("{ redisMGet(keys: [%s]) }".formatted((number + " ").repeat(800)))
+                    .isRefused(400, "LIMIT_EXCEEDED", "characters in numbers");
         }
         graphql.run("{ a: redisGet(key: ```%1$s```) b: redisGet(key: `%1$s`) } # %1$s".formatted(digits))
                 .hasData("{`a`: null, `b`: null}");
