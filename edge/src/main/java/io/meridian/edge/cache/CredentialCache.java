@@ -7,6 +7,7 @@ import io.meridian.edge.link.Link;
 import io.meridian.edge.link.Watermark;
 import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.router.edge.protocol.LinkGrant;
 import io.netty.channel.EventLoop;
@@ -32,7 +33,8 @@ final class CredentialCache {
 
     /** Learns how the cache of a credential ends. */
     interface Owner {
-        void closed(Credential credential, boolean isRefused);
+        /** The cache has closed. The error is given if an origin has refused the credential itself. */
+        void closed(Credential credential, boolean isRefused, Reply.@Nullable Failure unauthorized);
     }
 
     private final CacheContext context;
@@ -50,6 +52,7 @@ final class CredentialCache {
     private long idleMillis;
     private @Nullable Future<?> ticking;
     private boolean isClosed;
+    private Reply.@Nullable Failure unauthorized;
 
     CredentialCache(
             CacheContext context, Credential credential, EventLoop loop, LoginLimits.Attempt firstLogin, Owner owner) {
@@ -59,12 +62,7 @@ final class CredentialCache {
         this.firstLogin = firstLogin;
         this.owner = owner;
         this.link = new Link(
-                credential,
-                context.dialer(),
-                loop,
-                context.clockMillis(),
-                context.settings().originTimeout(),
-                new LinkEvents());
+                credential, context.dialer(), loop, context.clockMillis(), context.settings(), new LinkEvents());
         this.misses = new Misses(context, loop, link);
     }
 
@@ -78,6 +76,9 @@ final class CredentialCache {
 
     CompletableFuture<ReadResult> read(ReadRequest request, Command command) {
         markUsed();
+        if (link.revocation() != null) {
+            return CompletableFuture.completedFuture(context.withoutLink());
+        }
         ReadKey key = ReadKey.of(this, request, command);
         LinkState now = state;
         ReadResult known = now == null ? null : now.lookUp(request, key);
@@ -115,7 +116,13 @@ final class CredentialCache {
 
     boolean admits(InetAddress client, List<String> hosts) {
         LinkState now = state;
-        return now != null && now.admits(client, hosts);
+        return now != null && link.revocation() == null && now.admits(client, hosts);
+    }
+
+    /** See {@link Link#revocation}. Asking keeps the link open. */
+    Reply.@Nullable Failure revocation() {
+        markUsed();
+        return link.revocation();
     }
 
     void wrote(WrittenKeys keys) {
@@ -138,7 +145,8 @@ final class CredentialCache {
         LinkState now = state;
         // During an outage nothing could refill the entries, so they are kept as long as they can be served.
         boolean isIdle = idleMillis >= IDLE_MILLIS && context.dialer().isAvailable();
-        if (isIdle || (now != null && now.isTooStale())) {
+        // Only the link remembers a revocation.
+        if ((isIdle && link.revocation() == null) || (now != null && now.isTooStale())) {
             close(false);
         } else {
             link.tick();
@@ -162,7 +170,7 @@ final class CredentialCache {
         state = null;
         firstLogin.end(false);
         link.close();
-        owner.closed(credential, isRefused);
+        owner.closed(credential, isRefused, unauthorized);
         misses.close();
     }
 
@@ -223,9 +231,15 @@ final class CredentialCache {
         }
 
         @Override
-        public void refused() {
+        public void refused(Reply.@Nullable Failure error) {
+            unauthorized = error;
             countReset();
             close(true);
+        }
+
+        @Override
+        public void revoked() {
+            invalidatedAll();
         }
 
         @Override

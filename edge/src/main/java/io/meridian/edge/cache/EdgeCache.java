@@ -9,6 +9,7 @@ import io.meridian.edge.origin.LinkDialer;
 import io.meridian.edge.origin.Origins;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteBudget;
+import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.Future;
@@ -32,6 +33,7 @@ public final class EdgeCache implements AutoCloseable {
     private final CacheContext context;
     private final EventLoopGroup loops;
     private final LoginLimits logins;
+    private final Revocations revocations;
     private final Map<Credential, CredentialCache> credentials = new ConcurrentHashMap<>();
     private boolean isClosed;
 
@@ -51,6 +53,7 @@ public final class EdgeCache implements AutoCloseable {
                 settings, counters, dialer, clockMillis, databases, store, new ByteBudget(WAITING_BYTES_MAX));
         this.loops = loops;
         this.logins = new LoginLimits(clockMillis);
+        this.revocations = new Revocations(context, logins, this::cacheOf);
         counters.observe(EdgeGauge.CACHE_BYTES, store::bytes);
         counters.observe(EdgeGauge.CACHE_ENTRIES, store::count);
         counters.observe(EdgeGauge.LINKS, credentials::size);
@@ -73,6 +76,10 @@ public final class EdgeCache implements AutoCloseable {
         }
         CredentialCache cache = cacheOf(request.credential(), request.client());
         return cache == null ? CompletableFuture.completedFuture(context.withoutLink()) : cache.read(request, command);
+    }
+
+    public Revocations revocations() {
+        return revocations;
     }
 
     /** Whether an entry could serve a read now. It does not count as a hit. */
@@ -127,9 +134,9 @@ public final class EdgeCache implements AutoCloseable {
         return cache;
     }
 
-    private void closed(Credential credential, boolean isRefused) {
+    private void closed(Credential credential, boolean isRefused, Reply.@Nullable Failure unauthorized) {
         if (isRefused) {
-            logins.refuse(credential);
+            logins.refuse(credential, unauthorized);
         }
         credentials.remove(credential);
     }

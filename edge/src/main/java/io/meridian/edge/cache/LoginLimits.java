@@ -4,6 +4,7 @@ package io.meridian.edge.cache;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.meridian.edge.link.Credential;
+import io.meridian.engine.Reply;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the links that are opened for credentials that no origin has accepted yet, so that guessing costs neither
@@ -25,8 +27,8 @@ final class LoginLimits {
     private static final int REMEMBERED_MAX = 10_000;
 
     private final Semaphore concurrent = new Semaphore(CONCURRENT_MAX);
-    /** The fingerprints of credentials that were refused. */
-    private final Cache<Long, Boolean> refused;
+    /** The fingerprints of credentials that were refused, with the error if the credential was the reason. */
+    private final Cache<Long, Optional<Reply.Failure>> refused;
     /** For each address, the logins that have failed or are in progress. */
     private final Cache<InetAddress, AtomicInteger> unproven;
 
@@ -53,8 +55,13 @@ final class LoginLimits {
         return Optional.of(new Attempt(ofAddress));
     }
 
-    void refuse(Credential credential) {
-        refused.put(credential.fingerprint(), true);
+    void refuse(Credential credential, Reply.@Nullable Failure unauthorized) {
+        refused.put(credential.fingerprint(), Optional.ofNullable(unauthorized));
+    }
+
+    /** The error with which an origin has just refused the credential itself, if any. */
+    Optional<Reply.Failure> unauthorized(Credential credential) {
+        return refused.asMap().getOrDefault(credential.fingerprint(), Optional.empty());
     }
 
     /** A login in progress. Not thread-safe. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.link;
 
+import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.origin.LinkDialer;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
@@ -10,7 +11,6 @@ import io.meridian.router.edge.protocol.Progress;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A move opens the new connection first, and keeps the old one unless the new origin is current. So if all origins
  * are cut off from the home region, the cache's entries survive.
+ *
+ * <p>A stale origin keeps renewing a credential whose revocation it has not heard of. So the search for a current
+ * origin also finds out whether the credential is {@linkplain #revocation revoked}.
  */
 public final class Link {
     /** How often {@link #tick} must be called. */
@@ -47,8 +50,15 @@ public final class Link {
         /** There is no connection, and reads in flight will not be answered. The link keeps trying. */
         void interrupted();
 
-        /** An origin has refused the login. The link is closed. */
-        void refused();
+        /**
+         * An origin has refused the login. The link is closed.
+         *
+         * @param unauthorized the origin's error, if the credential was the reason
+         */
+        void refused(Reply.@Nullable Failure unauthorized);
+
+        /** The link's origin is stale, and another one has refused the credential. The link stays open. */
+        void revoked();
 
         /** The credential, its rights or its database have changed. The link is closed. */
         void reset();
@@ -69,6 +79,7 @@ public final class Link {
     private final EventLoop loop;
     private final LongSupplier clockMillis;
     private final long silentTicksMax;
+    private final int otherOrigins;
     private final Listener listener;
     private final HitMeter meter = new HitMeter();
     private final LinkConnection.Owner events = new Events();
@@ -82,7 +93,15 @@ public final class Link {
     private boolean isDialing;
     private boolean isClosed;
     private int ticksSinceDial;
-    private int moveAttempts;
+    private int ticksUntilSearch;
+    private @Nullable Search search;
+    private volatile Reply.@Nullable Failure revocation;
+
+    /** One round of logins at the other origins, one after another. */
+    private static final class Search {
+        private int attempts;
+        private boolean wasRefused;
+    }
 
     /** @param clockMillis a monotonic clock */
     public Link(
@@ -90,18 +109,27 @@ public final class Link {
             LinkDialer dialer,
             EventLoop loop,
             LongSupplier clockMillis,
-            Duration originTimeout,
+            EdgeSettings settings,
             Listener listener) {
         this.credential = credential;
         this.dialer = dialer;
         this.loop = loop;
         this.clockMillis = clockMillis;
-        this.silentTicksMax = Math.ceilDiv(originTimeout.toMillis(), TICK_MILLIS);
+        this.silentTicksMax = Math.ceilDiv(settings.originTimeout().toMillis(), TICK_MILLIS);
+        this.otherOrigins = Math.max(1, settings.origins().size() - 1);
         this.listener = listener;
     }
 
     public HitMeter meter() {
         return meter;
+    }
+
+    /**
+     * The error with which another origin refuses the credential while the link's own is stale; otherwise null. Safe
+     * for any thread.
+     */
+    public Reply.@Nullable Failure revocation() {
+        return revocation;
     }
 
     public void open() {
@@ -115,6 +143,7 @@ public final class Link {
 
     public void tick() {
         ticksSinceDial++;
+        ticksUntilSearch = Math.max(0, ticksUntilSearch - 1);
         if (candidate != null) {
             candidate.tick(silentTicksMax);
         }
@@ -132,19 +161,33 @@ public final class Link {
         }
         connection.ping();
         reportHits();
-        if (mayDial && ticksSinceDial >= TICKS_BETWEEN_MOVES) {
+        if (mayDial) {
             moveIfWorthwhile(connection);
         }
     }
 
     private void moveIfWorthwhile(LinkConnection connection) {
-        if (!isCurrent(watermark)) {
-            connect(dialer.dialOther(loop, connection.channel(), moveAttempts++));
-            return;
+        if (isCurrent(watermark)) {
+            if (ticksSinceDial >= TICKS_BETWEEN_MOVES && !dialer.isPreferred(connection.channel())) {
+                open();
+            }
+        } else if (ticksUntilSearch == 0) {
+            ticksUntilSearch = TICKS_BETWEEN_MOVES;
+            search = new Search();
+            continueSearch();
         }
-        moveAttempts = 0;
-        if (!dialer.isPreferred(connection.channel())) {
-            open();
+    }
+
+    private void continueSearch() {
+        Search round = search;
+        if (round == null || current == null || isCurrent(watermark)) {
+            search = null;
+        } else if (round.attempts < otherOrigins) {
+            connect(dialer.dialOther(loop, current.channel(), round.attempts++));
+        } else {
+            search = null;
+            // An origin also refuses a credential that is too new for it, and that must not last.
+            revocation = round.wasRefused ? revocation : null;
         }
     }
 
@@ -183,17 +226,24 @@ public final class Link {
     }
 
     private void loginRefused(Reply.Failure refusal) {
-        closeCandidate();
-        // A stale origin keeps renewing a credential whose revocation it has not heard of.
-        if (current == null || (!isCurrent(watermark) && UNAUTHORIZED.contains(refusal.code()))) {
+        boolean isUnauthorized = UNAUTHORIZED.contains(refusal.code());
+        if (current == null) {
             close();
-            listener.refused();
+            listener.refused(isUnauthorized ? refusal : null);
+            return;
         }
+        if (search != null && isUnauthorized && !isCurrent(watermark)) {
+            search.wasRefused = true;
+            revocation = refusal;
+            listener.revoked();
+        }
+        candidateFailed();
     }
 
     private void promote(LinkConnection connection, LinkGrant grant) {
         closeCurrent();
         current = connection;
+        search = null;
         candidate = null;
         candidateGrant = null;
         watermark = Watermark.empty(connection.openedAtMillis());
@@ -207,6 +257,7 @@ public final class Link {
         if (current == null && !isClosed) {
             listener.interrupted();
         }
+        continueSearch();
     }
 
     private void reportHits() {
@@ -268,12 +319,15 @@ public final class Link {
                 promote(connection, candidateGrant);
                 progressed(connection, progress);
             } else {
-                closeCandidate();
+                candidateFailed();
             }
         }
 
         private void progressed(LinkConnection connection, Progress progress) {
             watermark = connection.watermarkOf(progress);
+            if (isCurrent(watermark)) {
+                revocation = null;
+            }
             meter.allow(progress.hitsAllowed());
             if (meter.isReportUrgent()) {
                 reportHits();

@@ -88,10 +88,10 @@ final class ConnectionState {
         }
     }
 
-    /** The login in a valid AUTH or HELLO, as {@code AUTH user password}; null if there is none. */
+    /** The login in an AUTH or HELLO, as {@code AUTH user password}; null if there is none. */
     static @Nullable Args authIn(Kind kind, Args line) {
         int at = kind == Kind.AUTH ? 0 : optionAt(line, "AUTH");
-        if (at < 0) {
+        if (at < 0 || (line.count() != 2 && at + 2 >= line.count())) {
             return null;
         }
         List<Bytes> pair = line.count() == 2

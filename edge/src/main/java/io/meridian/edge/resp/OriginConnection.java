@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.resp;
 
+import io.meridian.edge.cache.Revocations;
 import io.meridian.edge.cache.WrittenKeys;
 import io.meridian.edge.common.EdgeEvent;
+import io.meridian.edge.link.Credential;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
@@ -16,6 +18,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -144,6 +147,14 @@ final class OriginConnection extends ByteToMessageDecoder {
     /** Answers a command with an error of the edge's, at its place among the replies. */
     void refuse(Reply.Failure error) {
         pass(null, INVALID, true, _ -> error);
+    }
+
+    /** The error for a credential that another origin refuses, if any. Also watches the current login. */
+    Reply.@Nullable Failure checkRevocation(Credential credential) {
+        Revocations revocations = services.cache().revocations();
+        InetAddress address = client.address().getAddress();
+        revocations.watch(channel, state::credential, address, () -> !isReplaceable());
+        return revocations.check(channel, credential, address);
     }
 
     private static boolean turnsRepliesOff(Args line) {

@@ -160,7 +160,7 @@ final class ProxySession {
         } else if (EdgeRequests.isEdgeCommand(line)) {
             // A client must not replace the address that the edge has reported for it.
             origin.refuse(NOT_FOR_CLIENTS);
-        } else {
+        } else if (!refuseIfRevoked(origin, kind, line)) {
             origin.pass(command, line, isBarrier, kind == Kind.LAST ? LocalReplies::asBypass : null);
             if (kind == Kind.READ && EdgeCache.isCacheable(line)) {
                 services.counters().count(EdgeEvent.BYPASS);
@@ -168,6 +168,18 @@ final class ProxySession {
         }
         isEnding |= kind == Kind.QUIT;
         return true;
+    }
+
+    /** Refuses a login with a revoked credential. Any other command under one also ends the session. */
+    private boolean refuseIfRevoked(OriginConnection connection, Kind kind, Args line) {
+        Args login = kind.isLogin() ? ConnectionState.authIn(kind, line) : null;
+        Reply.Failure revocation =
+                connection.checkRevocation(login == null ? state.credential() : ConnectionState.credentialOf(login));
+        if (revocation != null) {
+            connection.refuse(revocation);
+            isEnding |= login == null;
+        }
+        return revocation != null;
     }
 
     private void answerWithoutOrigin(@Nullable Command command, Args line, Reply.Failure error) {

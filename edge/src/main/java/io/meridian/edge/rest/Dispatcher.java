@@ -17,17 +17,22 @@ import io.meridian.metadata.Consistency;
 import io.meridian.rest.message.EdgeHeaders;
 import io.meridian.rest.message.IdempotencyKey;
 import io.meridian.rest.message.ResponseEncoder;
+import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.rest.parse.RequestParser;
 import io.meridian.rest.signature.RequestNonce;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -194,6 +199,14 @@ final class Dispatcher {
                     declaredLength,
                     isRepeatable);
             starter.accept(new ProxiedRequest(tunnels, counters, message, this, responder));
+        }
+
+        @Override
+        public Reply.@Nullable Failure beforeSending(Channel origin, BooleanSupplier isInProgress) {
+            Credential credential = Objects.requireNonNullElse(request.credential(), Credential.ANONYMOUS);
+            InetAddress client = request.client().getAddress();
+            cache.revocations().watch(origin, () -> credential, client, isInProgress);
+            return cache.revocations().check(credential, client) == null ? null : RestErrors.UNAUTHORIZED;
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
@@ -15,6 +16,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +48,15 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
             long declaredLength,
             boolean isRepeatable) {}
 
-    /** Sees the head of the response before the client does. */
+    /** Has a say before the request is sent, and sees the head of the response before the client does. */
     interface Observer {
+        /**
+         * The error to respond with instead of sending the request on this channel, if any.
+         *
+         * @param isInProgress whether the request is still using the channel
+         */
+        Reply.@Nullable Failure beforeSending(Channel origin, BooleanSupplier isInProgress);
+
         /** May add headers. */
         void onResponse(HttpResponse head);
     }
@@ -97,6 +106,12 @@ final class ProxiedRequest implements Exchange, Tunnel.Listener {
     }
 
     private void send(Tunnel open) {
+        Reply.Failure refusal = observer.beforeSending(open.channel(), () -> open.equals(tunnel));
+        if (refusal != null) {
+            pool.release(open);
+            fail(refusal);
+            return;
+        }
         tunnel = open;
         open.begin(this, responder.request().method().equals(HttpMethod.HEAD));
         byte[] body = message.body().bytes();

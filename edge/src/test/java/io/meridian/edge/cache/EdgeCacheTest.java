@@ -296,6 +296,21 @@ class EdgeCacheTest {
         world.second.revoked.add(TOKEN);
         world.run(10_000);
         assertThat(world.cache.isCached(request(TOKEN, "k"))).isFalse();
+        world.run(2 * CredentialCache.IDLE_MILLIS);
+        assertThat(get(TOKEN, "k")).isEqualTo("bypass");
+    }
+
+    @Test
+    void aTokenThatWasTooNewForAnotherOriginWorksOnceThatAcceptsIt() {
+        get(TOKEN, "k");
+        world.origins.forEach(each -> each.isCutOff = true);
+        world.second.revoked.add(TOKEN);
+        world.run(10_000);
+        assertThat(get(TOKEN, "k")).isEqualTo("bypass");
+
+        world.second.revoked.remove(TOKEN);
+        world.run(6_000);
+        assertThat(get(TOKEN, "k")).isEqualTo("miss 0");
     }
 
     @Test
