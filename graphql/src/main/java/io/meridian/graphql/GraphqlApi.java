@@ -14,6 +14,7 @@ import io.meridian.rest.dialect.Dialect;
 import io.meridian.rest.dialect.Translation;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestLimits;
+import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.router.local.LongReads;
@@ -57,7 +58,7 @@ public final class GraphqlApi implements Dialect {
 
     @Override
     public String path() {
-        return "/graphql";
+        return RestPaths.GRAPHQL;
     }
 
     @Override

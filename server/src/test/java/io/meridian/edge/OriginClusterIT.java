@@ -85,7 +85,7 @@ class OriginClusterIT {
                         .contains(key);
 
                 Fill fill = link.read("GET " + key);
-                assertThat(covers(fill.covered(), token)).isTrue();
+                assertThat(covers(fill.lowerBound(), token)).isTrue();
                 assertThat(fill.reply()).isEqualTo(Reply.Bulk.of(String.valueOf(round)));
             }
         }
@@ -108,7 +108,7 @@ class OriginClusterIT {
             assertThat(covers(progress.token(), later)).isFalse();
             assertThat(fill.reply()).isEqualTo(Reply.Bulk.of("Lima"));
             assertThat(fill.stalenessMillis()).isGreaterThan(1_000);
-            assertThat(covers(fill.covered(), later)).isFalse();
+            assertThat(covers(fill.lowerBound(), later)).isFalse();
         }
     }
 

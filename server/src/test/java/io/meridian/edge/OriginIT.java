@@ -144,8 +144,9 @@ class OriginIT {
             assertThat(fields.ttlMillis()).isBetween(1L, 600_000L);
             assertThat(fields.reply()).isInstanceOf(Reply.Pairs.class);
             assertThat(fields.node()).isEqualTo(NODE);
-            assertThat(covers(fields.covered(), client.run("MERIDIAN TOKEN"))).isTrue();
-            assertThat(covers(fields.token(), fields.covered())).isTrue();
+            assertThat(covers(fields.lowerBound(), client.run("MERIDIAN TOKEN")))
+                    .isTrue();
+            assertThat(covers(fields.upperBound(), fields.lowerBound())).isTrue();
 
             client.pipeline(List.of("EXPIRE lasting 60", "HEXPIRE fields 60 FIELDS 1 a"));
             var _ = link.awaitProgress(client.run("MERIDIAN TOKEN"));

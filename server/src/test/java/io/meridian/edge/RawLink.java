@@ -114,7 +114,7 @@ final class RawLink implements AutoCloseable {
     }
 
     private void record(Reply.Push push) {
-        if (Progress.isOne(push)) {
+        if (Progress.isProgress(push)) {
             progress = Progress.of(push);
         } else if (Progress.isReset(push)) {
             isReset = true;

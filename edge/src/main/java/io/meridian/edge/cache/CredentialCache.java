@@ -4,7 +4,7 @@ package io.meridian.edge.cache;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.link.Credential;
 import io.meridian.edge.link.Link;
-import io.meridian.edge.link.Watermark;
+import io.meridian.edge.link.LinkProgress;
 import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -183,13 +183,13 @@ final class CredentialCache {
 
     private final class LinkEvents implements Link.Listener {
         @Override
-        public void opened(LinkGrant grant, Watermark watermark) {
+        public void opened(LinkGrant grant, LinkProgress linkProgress) {
             countReset();
             dropEntries();
             LinkState next = context.databases()
                     .join(
                             grant.databaseId(),
-                            share -> new LinkState(context, loop, grant, share, link.meter(), watermark))
+                            share -> new LinkState(context, loop, grant, share, link.meter(), linkProgress))
                     .orElse(null);
             state = next;
             if (next == null) {
@@ -211,10 +211,10 @@ final class CredentialCache {
         }
 
         @Override
-        public void progressed(Watermark watermark) {
+        public void progressed(LinkProgress linkProgress) {
             LinkState now = state;
             if (now != null) {
-                now.progressed(watermark);
+                now.progressed(linkProgress);
                 misses.progressed(now);
             }
         }

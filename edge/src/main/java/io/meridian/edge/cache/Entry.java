@@ -48,8 +48,10 @@ final class Entry {
         for (Bytes name : keys) {
             bytes += KEY_BYTES + name.length();
         }
-        bytes += filled.token().heapBytes();
-        bytes += filled.covered().equals(filled.token()) ? 0 : filled.covered().heapBytes();
+        bytes += filled.upperBound().heapBytes();
+        bytes += filled.lowerBound().equals(filled.upperBound())
+                ? 0
+                : filled.lowerBound().heapBytes();
         read = filled;
         weight = Math.toIntExact(bytes);
     }

@@ -6,8 +6,8 @@ import io.meridian.edge.cache.ReadResult.Source;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.link.Freshness;
 import io.meridian.edge.link.HitMeter;
+import io.meridian.edge.link.LinkProgress;
 import io.meridian.edge.link.OriginRead;
-import io.meridian.edge.link.Watermark;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.edge.protocol.LinkGrant;
@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one connection of a link has told the edge: its grant, entries and watermark. It outlives the connection during
+ * What one connection of a link has told the edge: its grant, entries and progress. It outlives the connection during
  * an outage. Safe for any thread, and reads take no lock.
  */
 final class LinkState {
@@ -28,7 +28,7 @@ final class LinkState {
     /** The staleness that any {@code max-age} accepts from a working link, because {@code Age} is then 0. */
     private static final long AGE_ZERO_MILLIS = 999;
 
-    private static final Watermark UNCONFIRMED = Watermark.empty(0);
+    private static final LinkProgress UNCONFIRMED = LinkProgress.empty(0);
 
     private final CacheContext context;
     private final Executor loop;
@@ -37,7 +37,7 @@ final class LinkState {
     private final HitMeter meter;
     private final long maxStaleMillis;
     private volatile KeyIndex index;
-    private volatile Watermark watermark;
+    private volatile LinkProgress linkProgress;
     private volatile boolean isConnected = true;
 
     LinkState(
@@ -46,7 +46,7 @@ final class LinkState {
             LinkGrant grant,
             DatabaseShare share,
             HitMeter meter,
-            Watermark watermark) {
+            LinkProgress linkProgress) {
         this.context = context;
         this.loop = loop;
         this.grant = grant;
@@ -54,7 +54,7 @@ final class LinkState {
         this.meter = meter;
         this.maxStaleMillis = context.settings().maxStale().toMillis();
         this.index = new KeyIndex(share);
-        this.watermark = watermark;
+        this.linkProgress = linkProgress;
     }
 
     KeyIndex index() {
@@ -80,14 +80,14 @@ final class LinkState {
         if (!isConnected) {
             return context.withoutLink();
         }
-        boolean isFillInVain = LevelRules.isOriginUnfit(watermark, level, request.position())
+        boolean isFillInVain = LevelRules.isOriginUnfit(linkProgress, level, request.position())
                 || context.store().isOversized(key);
         return isFillInVain ? ReadResult.BYPASS : null;
     }
 
     private @Nullable Served serveStored(Entry entry, ReadRequest request, Consistency level) {
-        // Invalidations precede their watermark, so an entry that is valid after this line is valid up to it.
-        Watermark mark = watermark;
+        // Invalidations precede their progress, so an entry that is valid after this line is valid up to it.
+        LinkProgress mark = linkProgress;
         long now = context.nowMillis();
         if (!isUsable(entry, now) || !isTrusted(mark, now)) {
             return null;
@@ -109,17 +109,17 @@ final class LinkState {
                 && nowMillis < entry.read().expiresAtMillis();
     }
 
-    private boolean isTrusted(Watermark mark, long nowMillis) {
+    private boolean isTrusted(LinkProgress mark, long nowMillis) {
         return nowMillis - mark.freshness().atMillis() <= RENEWAL_MILLIS
                 || !context.dialer().isAvailable();
     }
 
-    /** Whether a read has an entry that only lacks a later watermark. */
+    /** Whether a read has an entry that only lacks a later progress. */
     boolean lacksOnlyProgress(ReadRequest request, ReadKey key) {
         Entry entry = context.store().get(key);
         return entry != null
                 && isUsable(entry, context.nowMillis())
-                && !watermark.position().covers(request.position());
+                && !linkProgress.position().covers(request.position());
     }
 
     /**
@@ -129,7 +129,7 @@ final class LinkState {
      */
     @Nullable
     Served serveFilled(Entry entry, ReadRequest request, long beganAtMillis, boolean isOwnFill) {
-        Watermark mark = watermark;
+        LinkProgress mark = linkProgress;
         OriginRead read = entry.read();
         return LevelRules.serve(
                 read,
@@ -143,16 +143,16 @@ final class LinkState {
 
     /** Whether a client with this link's credential could be served from its entries. */
     boolean admits(InetAddress client, List<String> hosts) {
-        return grant.admits(client, hosts) && isTrusted(watermark, context.nowMillis()) && !isTooStale();
+        return grant.admits(client, hosts) && isTrusted(linkProgress, context.nowMillis()) && !isTooStale();
     }
 
     /** Whether the connection has been lost for so long that no request may use an entry. */
     boolean isTooStale() {
-        return !isConnected && context.nowMillis() - watermark.freshness().atMillis() > maxStaleMillis;
+        return !isConnected && context.nowMillis() - linkProgress.freshness().atMillis() > maxStaleMillis;
     }
 
-    void progressed(Watermark mark) {
-        watermark = mark;
+    void progressed(LinkProgress mark) {
+        linkProgress = mark;
     }
 
     void disconnected() {

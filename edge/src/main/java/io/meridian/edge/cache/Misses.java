@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of one credential that wait for its link: for the login, a fill, or a later watermark. Equal reads share a
+ * The reads of one credential that wait for its link: for the login, a fill, or a later progress. Equal reads share a
  * fill, and each then checks its own level. Confined to the link's loop.
  */
 final class Misses {

@@ -38,14 +38,14 @@ public final class Link {
     /** Receives a link's events in the origin's order. */
     public interface Listener {
         /** A new connection is up. It knows nothing of earlier reads, and those in flight will not be answered. */
-        void opened(LinkGrant grant, Watermark watermark);
+        void opened(LinkGrant grant, LinkProgress linkProgress);
 
         /** A key has changed in some numbered database. */
         void invalidated(Bytes key);
 
         void invalidatedAll();
 
-        void progressed(Watermark watermark);
+        void progressed(LinkProgress linkProgress);
 
         /** There is no connection, and reads in flight will not be answered. The link keeps trying. */
         void interrupted();
@@ -85,7 +85,7 @@ public final class Link {
     private final LinkConnection.Owner events = new Events();
 
     private @Nullable LinkConnection current;
-    private Watermark watermark = Watermark.empty(0);
+    private LinkProgress linkProgress = LinkProgress.empty(0);
     /** The connection that is logging in, or that waits for its first progress to replace the current one. */
     private @Nullable LinkConnection candidate;
 
@@ -167,7 +167,7 @@ public final class Link {
     }
 
     private void moveIfWorthwhile(LinkConnection connection) {
-        if (isCurrent(watermark)) {
+        if (isCurrent(linkProgress)) {
             if (ticksSinceDial >= TICKS_BETWEEN_MOVES && !dialer.isPreferred(connection.channel())) {
                 open();
             }
@@ -180,7 +180,7 @@ public final class Link {
 
     private void continueSearch() {
         Search round = search;
-        if (round == null || current == null || isCurrent(watermark)) {
+        if (round == null || current == null || isCurrent(linkProgress)) {
             search = null;
         } else if (round.attempts < otherOrigins) {
             connect(dialer.dialOther(loop, current.channel(), round.attempts++));
@@ -191,7 +191,7 @@ public final class Link {
         }
     }
 
-    private boolean isCurrent(Watermark mark) {
+    private boolean isCurrent(LinkProgress mark) {
         return mark.freshness().stalenessAt(clockMillis.getAsLong()) <= Freshness.CURRENT_MILLIS;
     }
 
@@ -232,7 +232,7 @@ public final class Link {
             listener.refused(isUnauthorized ? refusal : null);
             return;
         }
-        if (search != null && isUnauthorized && !isCurrent(watermark)) {
+        if (search != null && isUnauthorized && !isCurrent(linkProgress)) {
             search.wasRefused = true;
             revocation = refusal;
             listener.revoked();
@@ -246,10 +246,10 @@ public final class Link {
         search = null;
         candidate = null;
         candidateGrant = null;
-        watermark = Watermark.empty(connection.openedAtMillis());
+        linkProgress = LinkProgress.empty(connection.openedAtMillis());
         meter.acknowledge(meter.reported());
         meter.allow(grant.hitsAllowed());
-        listener.opened(grant, watermark);
+        listener.opened(grant, linkProgress);
     }
 
     private void candidateFailed() {
@@ -300,7 +300,7 @@ public final class Link {
         public void pushed(LinkConnection connection, Reply.Push push) {
             if (!connection.equals(current)) {
                 pushedToCandidate(connection, push);
-            } else if (Progress.isOne(push)) {
+            } else if (Progress.isProgress(push)) {
                 progressed(connection, Progress.of(push));
             } else if (Progress.isReset(push)) {
                 close();
@@ -311,7 +311,7 @@ public final class Link {
         }
 
         private void pushedToCandidate(LinkConnection connection, Reply.Push push) {
-            if (candidateGrant == null || !Progress.isOne(push)) {
+            if (candidateGrant == null || !Progress.isProgress(push)) {
                 return;
             }
             Progress progress = Progress.of(push);
@@ -324,15 +324,15 @@ public final class Link {
         }
 
         private void progressed(LinkConnection connection, Progress progress) {
-            watermark = connection.watermarkOf(progress);
-            if (isCurrent(watermark)) {
+            linkProgress = connection.watermarkOf(progress);
+            if (isCurrent(linkProgress)) {
                 revocation = null;
             }
             meter.allow(progress.hitsAllowed());
             if (meter.isReportUrgent()) {
                 reportHits();
             }
-            listener.progressed(watermark);
+            listener.progressed(linkProgress);
         }
 
         private void invalidated(Reply keys) {

@@ -121,17 +121,17 @@ final class LinkConnection extends SimpleChannelInboundHandler<ByteBuf> {
         long ttlMillis = fill.ttlMillis() - Math.min(fill.stalenessMillis(), CLOCK_LAG_MILLIS_MAX);
         return new OriginRead(
                 fill.reply(),
-                positionOf(fill.covered()),
-                positionOf(fill.token()),
+                positionOf(fill.lowerBound()),
+                positionOf(fill.upperBound()),
                 new Freshness(sentAtMillis, fill.stalenessMillis()),
                 sentAtMillis + Math.min(ttlMillis, Long.MAX_VALUE / 2),
                 fill.region().intern(),
                 fill.node().intern());
     }
 
-    Watermark watermarkOf(Progress progress) {
+    LinkProgress watermarkOf(Progress progress) {
         long atMillis = openedAtMillis + progress.ping() + progress.sincePingMillis();
-        return new Watermark(
+        return new LinkProgress(
                 positionOf(progress.token()),
                 new Freshness(Math.min(atMillis, clockMillis.getAsLong()), progress.stalenessMillis()));
     }

@@ -43,13 +43,13 @@ final class CachedReads {
         }
     }
 
-    private final Services services;
+    private final RespContext services;
     private final Client client;
     private final ConnectionState state;
     private final ArrayDeque<Read> reads = new ArrayDeque<>(1);
     private long bytes;
 
-    CachedReads(Services services, Client client) {
+    CachedReads(RespContext services, Client client) {
         this.services = services;
         this.client = client;
         this.state = client.state();

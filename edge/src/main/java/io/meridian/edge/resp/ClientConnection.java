@@ -38,7 +38,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean isClosing;
     private boolean isLingering;
 
-    ClientConnection(Services services, RespLoop loop, ReplyMemory.Budgets budgets, Channel channel) {
+    ClientConnection(RespContext services, RespLoop loop, ReplyMemory.Budgets budgets, Channel channel) {
         this.channel = channel;
         this.client = new Client(channel, loop, budgets, this::advance);
         this.session = new ProxySession(services, client);

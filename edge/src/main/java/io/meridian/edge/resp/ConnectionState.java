@@ -50,7 +50,7 @@ final class ConnectionState {
     private final SubscriptionCounts subscriptions = new SubscriptionCounts();
 
     /** Follows a command that has succeeded. */
-    void apply(Kind kind, Args line) {
+    void apply(CommandKind kind, Args line) {
         switch (kind) {
             case AUTH, HELLO -> applyLogin(kind, line);
             case SELECT -> selected = (int) line.longAt(1);
@@ -67,11 +67,11 @@ final class ConnectionState {
             case MONITOR -> isMonitoring = true;
             case SYNC -> hasSynced = true;
             case READ -> lastRead = null;
-            case OTHER, WRITE, QUIT, TOKEN, LAST, SUBSCRIPTION, SHARD -> {}
+            case OTHER, WRITE, QUIT, TOKEN, LAST, SUBSCRIPTION, CLUSTER_TOPOLOGY -> {}
         }
     }
 
-    private void applyLogin(Kind kind, Args line) {
+    private void applyLogin(CommandKind kind, Args line) {
         Args auth = authIn(kind, line);
         if (auth != null) {
             login = auth;
@@ -81,7 +81,7 @@ final class ConnectionState {
             reportedLevel = null;
         }
         isAuthenticated = true;
-        if (kind == Kind.HELLO && line.count() > 1) {
+        if (kind == CommandKind.HELLO && line.count() > 1) {
             protocol = (int) line.longAt(1);
             int at = optionAt(line, "SETNAME");
             name = at < 0 ? name : line.textAt(at + 1);
@@ -89,8 +89,8 @@ final class ConnectionState {
     }
 
     /** The login in an AUTH or HELLO, as {@code AUTH user password}; null if there is none. */
-    static @Nullable Args authIn(Kind kind, Args line) {
-        int at = kind == Kind.AUTH ? 0 : optionAt(line, "AUTH");
+    static @Nullable Args authIn(CommandKind kind, Args line) {
+        int at = kind == CommandKind.AUTH ? 0 : optionAt(line, "AUTH");
         if (at < 0 || (line.count() != 2 && at + 2 >= line.count())) {
             return null;
         }

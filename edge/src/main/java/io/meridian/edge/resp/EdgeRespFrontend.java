@@ -30,7 +30,7 @@ public final class EdgeRespFrontend implements Frontend {
     private static final int WAITING_INPUT_SHARE = 4;
     private static final int LARGE_REQUEST_SHARE = 16;
 
-    private final Services services;
+    private final RespContext services;
     private final InputBudget inputBudget;
     private final RequestBudget requestBudget;
     private final ReplyMemory.Budgets replyBudgets =
@@ -39,7 +39,7 @@ public final class EdgeRespFrontend implements Frontend {
 
     public EdgeRespFrontend(
             EdgeSettings settings, CommandTable commands, Origins origins, EdgeCache cache, EdgeCounters counters) {
-        this.services = new Services(settings, commands, origins, cache, counters);
+        this.services = new RespContext(settings, commands, origins, cache, counters);
         long heapBytes = Runtime.getRuntime().maxMemory();
         this.inputBudget = new InputBudget(WAITING_INPUT_BYTES_MAX, heapBytes / WAITING_INPUT_SHARE);
         this.requestBudget = new RequestBudget(heapBytes / LARGE_REQUEST_SHARE);

@@ -30,11 +30,11 @@ final class LocalReplies {
             Bytes.of("# Server\r\nredis_version:" + RedisVersion.COMPATIBLE
                     + "\r\nredis_mode:standalone\r\n\r\n# Persistence\r\nloading:0\r\n"));
 
-    private final Services services;
+    private final RespContext services;
     private final Client client;
     private final ConnectionState state;
 
-    LocalReplies(Services services, Client client) {
+    LocalReplies(RespContext services, Client client) {
         this.services = services;
         this.client = client;
         this.state = client.state();
@@ -46,15 +46,18 @@ final class LocalReplies {
         if (!command.spec().accepts(line.count())) {
             return null;
         }
-        Kind kind = Kind.of(command);
-        if (kind == Kind.SHARD && command.parser().parse(line) instanceof ClusterCommands.ShardReport report) {
+        CommandKind kind = CommandKind.of(command);
+        if (kind == CommandKind.CLUSTER_TOPOLOGY
+                && command.parser().parse(line) instanceof ClusterCommands.ShardReport report) {
             return report.forClient(state.libraryName(), state.name(), this::shard);
         }
-        if (kind == Kind.TOKEN && !state.isBoundToOrigin() && !state.position().isNone()) {
+        if (kind == CommandKind.TOKEN
+                && !state.isBoundToOrigin()
+                && !state.position().isNone()) {
             return Reply.Bulk.of(state.position().text());
         }
         ReadResult.Served read = state.lastRead();
-        return kind == Kind.LAST && read != null ? describe(read) : null;
+        return kind == CommandKind.LAST && read != null ? describe(read) : null;
     }
 
     /** A shard that consists of this edge alone, at the address on which the client has reached it. */
@@ -112,7 +115,7 @@ final class LocalReplies {
      */
     @Nullable
     Reply withoutOrigin(Command command, Args line) {
-        Kind kind = Kind.of(command);
+        CommandKind kind = CommandKind.of(command);
         if (!(command instanceof Command.Local) || !(state.isAuthenticated() || kind.isLogin())) {
             return null;
         }
@@ -126,15 +129,15 @@ final class LocalReplies {
         }
     }
 
-    private @Nullable Reply run(Kind kind, String name, Args line) {
+    private @Nullable Reply run(CommandKind kind, String name, Args line) {
         if (kind.isLogin()) {
             return logIn(kind, line);
         }
-        if (kind == Kind.SELECT) {
+        if (kind == CommandKind.SELECT) {
             var _ = GroupKeys.checked((int) line.longAt(1));
         }
-        boolean setsLevel = kind == Kind.CONSISTENCY && line.count() > 2;
-        if (setsLevel || kind == Kind.SELECT || kind == Kind.SET_NAME || kind == Kind.SET_INFO) {
+        boolean setsLevel = kind == CommandKind.CONSISTENCY && line.count() > 2;
+        if (setsLevel || kind == CommandKind.SELECT || kind == CommandKind.SET_NAME || kind == CommandKind.SET_INFO) {
             state.apply(kind, line);
             return Reply.OK;
         }
@@ -146,13 +149,13 @@ final class LocalReplies {
         };
     }
 
-    private @Nullable Reply logIn(Kind kind, Args line) {
+    private @Nullable Reply logIn(CommandKind kind, Args line) {
         Args auth = ConnectionState.authIn(kind, line);
         if (auth == null ? !state.isAuthenticated() : !mayLogIn(ConnectionState.credentialOf(auth))) {
             return null;
         }
         state.apply(kind, line);
-        return kind == Kind.AUTH ? Reply.OK : ConnectionCommands.greeting(state.protocol(), 0);
+        return kind == CommandKind.AUTH ? Reply.OK : ConnectionCommands.greeting(state.protocol(), 0);
     }
 
     /** Only an origin can tell whether another credential is for the same database, and so keeps the session. */

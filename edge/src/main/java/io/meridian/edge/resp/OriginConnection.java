@@ -48,7 +48,7 @@ final class OriginConnection extends ByteToMessageDecoder {
     /** A command that lacks its subcommand. Its error aborts a transaction, like that of any refused command. */
     private static final Args INVALID = Args.of("MERIDIAN");
 
-    private final Services services;
+    private final RespContext services;
     private final Client client;
     private final ConnectionState state;
     private final Channel channel;
@@ -58,13 +58,13 @@ final class OriginConnection extends ByteToMessageDecoder {
     private final boolean wasPreferred;
     private boolean isReady;
     private Reply.@Nullable Failure refusal;
-    private boolean isFollowed = true;
+    private boolean isMatchingReplies = true;
     private boolean isOutputShutdown;
 
     // The token that the origin's session is known to cover.
     private String originToken = "";
-    private boolean needsReport;
-    private int reportsInFlight;
+    private boolean needsSessionState;
+    private int sessionRequestsInFlight;
     private int sentSinceFlush;
 
     // What the state may be after the unanswered commands.
@@ -74,7 +74,7 @@ final class OriginConnection extends ByteToMessageDecoder {
     private long changeBytes;
 
     /** @param onClosed runs when the channel has closed, for whatever reason */
-    OriginConnection(Services services, Client client, Channel channel, Consumer<OriginConnection> onClosed) {
+    OriginConnection(RespContext services, Client client, Channel channel, Consumer<OriginConnection> onClosed) {
         this.services = services;
         this.client = client;
         this.state = client.state();
@@ -94,7 +94,7 @@ final class OriginConnection extends ByteToMessageDecoder {
         // A name that was accepted during an outage may be forbidden to the user, and no command depends on it.
         state.namingCommands().forEach(line -> sendInternal(line, _ -> {}));
         raiseToken();
-        requestReport();
+        requestSessionState();
         predictFromState();
     }
 
@@ -113,12 +113,12 @@ final class OriginConnection extends ByteToMessageDecoder {
             predictFromState();
             raiseToken();
         }
-        Kind kind = Kind.of(command);
-        if (isFollowed && !canFollow(kind, line)) {
-            isFollowed = false;
-            relay.expect(new SentCommand.Unfollowed());
+        CommandKind kind = CommandKind.of(command);
+        if (isMatchingReplies && !canMatchReplies(kind, line)) {
+            isMatchingReplies = false;
+            relay.expect(new SentCommand.RawRelay());
         }
-        if (!isFollowed) {
+        if (!isMatchingReplies) {
             output.write(line);
             return;
         }
@@ -126,22 +126,22 @@ final class OriginConnection extends ByteToMessageDecoder {
         Args kept = kind.needsArguments() ? line.retained() : NO_ARGUMENTS;
         relay.expect(new SentCommand.Passed(kind, command, kept, line.count() - 1, keys, isBarrier, rewrite));
         // The edge discards the replies that the client has turned off, because it needs them itself.
-        output.write(kind == Kind.REPLY_MODE && turnsRepliesOff(line) ? REPLIES_ON : line);
+        output.write(kind == CommandKind.REPLY_MODE && turnsRepliesOff(line) ? REPLIES_ON : line);
         sentSinceFlush++;
-        needsReport |= kind.changesSession();
+        needsSessionState |= kind.changesSession();
         predict(kind);
-        if ((kind == Kind.RESET && line.count() == 1) || (kind.isLogin() && mayReport())) {
+        if ((kind == CommandKind.RESET && line.count() == 1) || (kind.isLogin() && mayReport())) {
             // Only the origin knows which database the client is now in, and so whose entries its writes invalidate.
-            requestReport();
+            requestSessionState();
         }
     }
 
     /** A pool may watch on one connection and read on another, where an old entry would pass for the watched value. */
-    private static WrittenKeys keysOf(Kind kind, Args line) {
-        if (kind == Kind.WATCH) {
+    private static WrittenKeys keysOf(CommandKind kind, Args line) {
+        if (kind == CommandKind.WATCH) {
             return WrittenKeys.ofWatch(line);
         }
-        return kind == Kind.WRITE ? WrittenKeys.of(line) : WrittenKeys.NONE;
+        return kind == CommandKind.WRITE ? WrittenKeys.of(line) : WrittenKeys.NONE;
     }
 
     /** Answers a command with an error of the edge's, at its place among the replies. */
@@ -161,8 +161,8 @@ final class OriginConnection extends ByteToMessageDecoder {
         return line.count() == 3 && (line.isWord(2, "OFF") || line.isWord(2, "SKIP"));
     }
 
-    private boolean canFollow(Kind kind, Args line) {
-        if (mayBeQueuing && (kind == Kind.SUBSCRIPTION || kind == Kind.REPLY_MODE)) {
+    private boolean canMatchReplies(CommandKind kind, Args line) {
+        if (mayBeQueuing && (kind == CommandKind.SUBSCRIPTION || kind == CommandKind.REPLY_MODE)) {
             return false;
         }
         // A login to another database ends subscriptions without a confirmation.
@@ -181,17 +181,18 @@ final class OriginConnection extends ByteToMessageDecoder {
         mayBeListening = state.isListening();
     }
 
-    private void predict(Kind kind) {
-        if (kind == Kind.EXEC && mayBeQueuing) {
+    private void predict(CommandKind kind) {
+        if (kind == CommandKind.EXEC && mayBeQueuing) {
             mayBeQueuing = false;
             mayBeWatching = false;
         }
-        if (kind == Kind.MULTI && !mayBeQueuing) {
+        if (kind == CommandKind.MULTI && !mayBeQueuing) {
             mayBeQueuing = true;
             changeBytes = 0;
         }
-        mayBeWatching |= kind == Kind.WATCH;
-        mayBeListening |= kind == Kind.SUBSCRIPTION || kind == Kind.MONITOR || kind == Kind.TRACKING;
+        mayBeWatching |= kind == CommandKind.WATCH;
+        mayBeListening |=
+                kind == CommandKind.SUBSCRIPTION || kind == CommandKind.MONITOR || kind == CommandKind.TRACKING;
     }
 
     // ---------------------------------------------------------------- the edge's commands
@@ -226,15 +227,15 @@ final class OriginConnection extends ByteToMessageDecoder {
     }
 
     private boolean mayReport() {
-        return isFollowed && !isOutputShutdown && !mayBeQueuing && !mayBeWatching && !mayBeListening;
+        return isMatchingReplies && !isOutputShutdown && !mayBeQueuing && !mayBeWatching && !mayBeListening;
     }
 
-    private void requestReport() {
-        needsReport = false;
-        reportsInFlight++;
+    private void requestSessionState() {
+        needsSessionState = false;
+        sessionRequestsInFlight++;
         sendInternal(EdgeRequests.session(), reply -> {
             if (checkAccepted(reply)) {
-                reportsInFlight--;
+                sessionRequestsInFlight--;
                 state.adopt(SessionState.of(reply));
                 originToken = state.position().text();
                 isReady = true;
@@ -252,8 +253,8 @@ final class OriginConnection extends ByteToMessageDecoder {
         if (relay.unanswered() == 0) {
             predictFromState();
         }
-        if (needsReport && mayReport() && (isAwaited || relay.unanswered() <= sentSinceFlush)) {
-            requestReport();
+        if (needsSessionState && mayReport() && (isAwaited || relay.unanswered() <= sentSinceFlush)) {
+            requestSessionState();
         }
         sentSinceFlush = 0;
         output.flush();
@@ -277,29 +278,29 @@ final class OriginConnection extends ByteToMessageDecoder {
         return output.isWritable() && relay.unansweredBytes() < bytesMax;
     }
 
-    boolean isFollowed() {
-        return isFollowed;
+    boolean isMatchingReplies() {
+        return isMatchingReplies;
     }
 
     /** Whether the client has all its replies. */
     boolean isClientServed() {
-        return isFollowed && relay.isClientServed();
+        return isMatchingReplies && relay.isClientServed();
     }
 
     /** Whether the client has all its replies, and the edge knows all that it can know about the session. */
     boolean isQuiet() {
-        return isClientServed() && relay.unanswered() == 0 && (!needsReport || state.isBoundToOrigin());
+        return isClientServed() && relay.unanswered() == 0 && (!needsSessionState || state.isBoundToOrigin());
     }
 
     /** Whether the client could continue on another connection without noticing. */
     boolean isReplaceable() {
-        boolean isSessionKnown = !needsReport && (reportsInFlight == 0 || !isReady);
+        boolean isSessionKnown = !needsSessionState && (sessionRequestsInFlight == 0 || !isReady);
         return isClientServed() && isSessionKnown && !state.isBoundToOrigin();
     }
 
     /** Whether a new read has to follow earlier commands to the origin. */
     boolean hasBarrier() {
-        return !isFollowed || relay.hasBarrier();
+        return !isMatchingReplies || relay.hasBarrier();
     }
 
     boolean mayBeBlocked() {

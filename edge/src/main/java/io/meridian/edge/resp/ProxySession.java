@@ -31,7 +31,7 @@ final class ProxySession {
             new Reply.Failure("ERR an edge does not support this CLUSTER subcommand in the connection's current state,"
                     + " such as inside MULTI");
 
-    private final Services services;
+    private final RespContext services;
     private final Client client;
     private final ConnectionState state;
     private final CachedReads reads;
@@ -47,7 +47,7 @@ final class ProxySession {
     private boolean isEnding;
     private boolean isClosed;
 
-    ProxySession(Services services, Client client) {
+    ProxySession(RespContext services, Client client) {
         this.services = services;
         this.client = client;
         this.state = client.state();
@@ -86,20 +86,21 @@ final class ProxySession {
             local.admitIfAnonymous();
         }
         Command command = services.commands().find(line).orElse(null);
-        Kind kind = Kind.of(command);
+        CommandKind kind = CommandKind.of(command);
         if (origin != null && !origin.isReady() && !(kind.isLogin() && state.isNew())) {
             // Nothing may run under a state that is restored only in part. A first login depends on no state.
             return false;
         }
-        boolean isCacheable = kind == Kind.READ && EdgeCache.isCacheable(line);
+        boolean isCacheable = kind == CommandKind.READ && EdgeCache.isCacheable(line);
         if (isCacheable && mayUseCache()) {
             return reads.offer(line, isQuiet());
         }
         if (!reads.isEmpty()) {
             return false;
         }
-        if (command != null && (kind == Kind.SHARD || kind == Kind.LAST || kind == Kind.TOKEN)) {
-            return offerReport(command, kind, line);
+        if (command != null
+                && (kind == CommandKind.CLUSTER_TOPOLOGY || kind == CommandKind.LAST || kind == CommandKind.TOKEN)) {
+            return offerEdgeSpecific(command, kind, line);
         }
         return pass(command, line, !isCacheable);
     }
@@ -116,20 +117,20 @@ final class ProxySession {
     }
 
     /** Handles a command whose reply depends on the edge. */
-    private boolean offerReport(Command command, Kind kind, Args line) {
-        boolean isFollowed = origin == null || origin.isFollowed();
-        if (isFollowed && !isQuiet()) {
+    private boolean offerEdgeSpecific(Command command, CommandKind kind, Args line) {
+        boolean isMatchingReplies = origin == null || origin.isMatchingReplies();
+        if (isMatchingReplies && !isQuiet()) {
             // The origin's token is up to date as well.
-            return kind == Kind.TOKEN ? pass(command, line, true) : awaitQuiet();
+            return kind == CommandKind.TOKEN ? pass(command, line, true) : awaitQuiet();
         }
-        if (isFollowed && state.isAuthenticated() && !state.isQueuing() && !state.isResp2Subscriber()) {
+        if (isMatchingReplies && state.isAuthenticated() && !state.isQueuing() && !state.isResp2Subscriber()) {
             Reply reply = local.instead(command, line);
             if (reply != null) {
                 client.reply(reply);
                 return true;
             }
         }
-        if (origin != null && kind == Kind.SHARD && (state.isQueuing() || !isFollowed)) {
+        if (origin != null && kind == CommandKind.CLUSTER_TOPOLOGY && (state.isQueuing() || !isMatchingReplies)) {
             origin.refuse(TOPOLOGY_UNAVAILABLE);
             return true;
         }
@@ -143,14 +144,14 @@ final class ProxySession {
 
     /** Passes a command through, or answers it if no origin can be reached. Returns false if it has to wait. */
     private boolean pass(@Nullable Command command, Args line, boolean isBarrier) {
-        Kind kind = Kind.of(command);
+        CommandKind kind = CommandKind.of(command);
         if (origin != null && origin.isReady() && origin.isReplaceable() && origin.isSuperseded()) {
             origin.close();
             origin = null;
             attempts = 0;
             isConfirmed = true;
         }
-        if (origin == null && kind == Kind.QUIT) {
+        if (origin == null && kind == CommandKind.QUIT) {
             client.reply(Reply.OK);
         } else if (origin == null && outage != null) {
             answerWithoutOrigin(command, line, outage);
@@ -161,17 +162,17 @@ final class ProxySession {
             // A client must not replace the address that the edge has reported for it.
             origin.refuse(NOT_FOR_CLIENTS);
         } else if (!refuseIfRevoked(origin, kind, line)) {
-            origin.pass(command, line, isBarrier, kind == Kind.LAST ? LocalReplies::asBypass : null);
-            if (kind == Kind.READ && EdgeCache.isCacheable(line)) {
+            origin.pass(command, line, isBarrier, kind == CommandKind.LAST ? LocalReplies::asBypass : null);
+            if (kind == CommandKind.READ && EdgeCache.isCacheable(line)) {
                 services.counters().count(EdgeEvent.BYPASS);
             }
         }
-        isEnding |= kind == Kind.QUIT;
+        isEnding |= kind == CommandKind.QUIT;
         return true;
     }
 
     /** Refuses a login with a revoked credential. Any other command under one also ends the session. */
-    private boolean refuseIfRevoked(OriginConnection connection, Kind kind, Args line) {
+    private boolean refuseIfRevoked(OriginConnection connection, CommandKind kind, Args line) {
         Args login = kind.isLogin() ? ConnectionState.authIn(kind, line) : null;
         Reply.Failure revocation =
                 connection.checkRevocation(login == null ? state.credential() : ConnectionState.credentialOf(login));
@@ -184,7 +185,7 @@ final class ProxySession {
 
     private void answerWithoutOrigin(@Nullable Command command, Args line, Reply.Failure error) {
         Reply reply = command == null ? null : local.withoutOrigin(command, line);
-        Kind kind = Kind.of(command);
+        CommandKind kind = CommandKind.of(command);
         if (reply != null) {
             isConfirmed &= !kind.needsArguments();
             client.reply(reply);
@@ -198,7 +199,7 @@ final class ProxySession {
 
     /** Answers invalid input with an error after the earlier replies, and ends the session. */
     void refuseInput(Reply.Failure error) {
-        if (origin != null && !origin.isFollowed()) {
+        if (origin != null && !origin.isMatchingReplies()) {
             isEnding = true;
         } else if (!isConfirmed && origin == null && outage == null) {
             // The input may exceed only the limits for unauthenticated clients, and the database may need no login.
@@ -234,7 +235,7 @@ final class ProxySession {
             client.resume();
         }
         if (origin != null) {
-            if (isEnding && (origin.mayBeBlocked() || !origin.isFollowed())) {
+            if (isEnding && (origin.mayBeBlocked() || !origin.isMatchingReplies())) {
                 origin.shutdownOutput();
             }
             origin.flush(isAwaitingQuiet || !reads.isEmpty());

@@ -29,7 +29,7 @@ final class QueuedCommands {
             }
             written.add(keyBytes > KEY_BYTES_MAX ? WrittenKeys.ALL : command.keys());
         }
-        hasRead |= command.kind() == Kind.READ;
+        hasRead |= command.kind() == CommandKind.READ;
         count++;
     }
 
@@ -48,7 +48,7 @@ final class QueuedCommands {
             }
         }
         if (hasRead) {
-            state.apply(Kind.READ, new Args());
+            state.apply(CommandKind.READ, new Args());
         }
     }
 }

@@ -33,7 +33,7 @@ final class ReplyRelay {
         UNASKED
     }
 
-    private final Services services;
+    private final RespContext services;
     private final Client client;
     private final ConnectionState state;
     private final FrameScanner scanner = new FrameScanner();
@@ -53,7 +53,7 @@ final class ReplyRelay {
     private Reply captured = Reply.NIL;
     private final MessageDecoder decoder = new MessageDecoder(reply -> captured = reply);
 
-    ReplyRelay(Services services, Client client) {
+    ReplyRelay(RespContext services, Client client) {
         this.services = services;
         this.client = client;
         this.state = client.state();
@@ -87,7 +87,7 @@ final class ReplyRelay {
             }
             int from = in.readerIndex();
             if (!scanner.isInside()) {
-                if (unanswered.peek() instanceof SentCommand.Unfollowed) {
+                if (unanswered.peek() instanceof SentCommand.RawRelay) {
                     client.output().write(in, from, in.readableBytes());
                     in.skipBytes(in.readableBytes());
                     return;
@@ -137,7 +137,7 @@ final class ReplyRelay {
     }
 
     private SentCommand.@Nullable Passed awaitedSubscription() {
-        return unanswered.peek() instanceof SentCommand.Passed command && command.kind() == Kind.SUBSCRIPTION
+        return unanswered.peek() instanceof SentCommand.Passed command && command.kind() == CommandKind.SUBSCRIPTION
                 ? command
                 : null;
     }
@@ -147,9 +147,9 @@ final class ReplyRelay {
             return unanswered.isEmpty() ? Route.UNASKED : Route.CAPTURE;
         }
         boolean isMuted = state.isMuted();
-        if (command.kind() == Kind.REPLY_MODE && !isError) {
+        if (command.kind() == CommandKind.REPLY_MODE && !isError) {
             isMuted = !command.line().isWord(2, "ON");
-        } else if (command.kind() == Kind.RESET && !isError) {
+        } else if (command.kind() == CommandKind.RESET && !isError) {
             isMuted = false;
         }
         if (isMuted) {
@@ -176,7 +176,7 @@ final class ReplyRelay {
                 }
                 answered(command);
             }
-            case SentCommand.Unfollowed _ -> throw new IllegalStateException("the connection is no longer followed");
+            case SentCommand.RawRelay _ -> throw new IllegalStateException("the connection is no longer followed");
             case null -> throw new IllegalStateException("no command awaits a reply");
         }
     }
@@ -206,13 +206,16 @@ final class ReplyRelay {
         if (mayHaveTakenEffect(command)) {
             invalidateKeysOf(command);
         }
-        Kind kind = command.kind();
+        CommandKind kind = command.kind();
         // Some take effect even if they fail: a rejected EXEC ends its transaction, and a failed WATCH aborts one.
-        if (!isError || kind == Kind.SYNC || kind == Kind.WATCH || (kind == Kind.EXEC && state.isQueuing())) {
+        if (!isError
+                || kind == CommandKind.SYNC
+                || kind == CommandKind.WATCH
+                || (kind == CommandKind.EXEC && state.isQueuing())) {
             state.apply(kind, command.line());
         }
         if (queued != null && !state.isQueuing()) {
-            if (kind == Kind.EXEC) {
+            if (kind == CommandKind.EXEC) {
                 queued.applyTo(state, scanner);
             }
             queued = null;
@@ -222,12 +225,14 @@ final class ReplyRelay {
     /** True after most errors too, because a script keeps what it wrote before it failed. */
     private boolean mayHaveTakenEffect(SentCommand.Passed command) {
         return !isError
-                || !(isDenied || command.kind() == Kind.WATCH || command.keys().isAll());
+                || !(isDenied
+                        || command.kind() == CommandKind.WATCH
+                        || command.keys().isAll());
     }
 
     private void invalidateKeysOf(SentCommand.Passed command) {
         invalidate(command.keys());
-        if (command.kind() == Kind.EXEC && queued != null) {
+        if (command.kind() == CommandKind.EXEC && queued != null) {
             queued.written().forEach(this::invalidate);
         }
     }
@@ -250,15 +255,15 @@ final class ReplyRelay {
     void abandon(boolean withErrors) {
         boolean mayReply = withErrors && !(scanner.isInside() && isVisible());
         for (SentCommand sent : unanswered) {
-            mayReply &= !(sent instanceof SentCommand.Unfollowed);
+            mayReply &= !(sent instanceof SentCommand.RawRelay);
             if (sent instanceof SentCommand.Passed command) {
                 boolean mayWrite =
-                        command.kind() != Kind.READ && !command.kind().needsArguments();
+                        command.kind() != CommandKind.READ && !command.kind().needsArguments();
                 if (mayWrite && withErrors) {
                     services.counters().count(EdgeEvent.UNKNOWN_OUTCOME);
                 }
                 // It is not known which of the later replies the client expects.
-                mayReply &= command.kind() != Kind.REPLY_MODE && command.kind() != Kind.SUBSCRIPTION;
+                mayReply &= command.kind() != CommandKind.REPLY_MODE && command.kind() != CommandKind.SUBSCRIPTION;
                 if (mayReply) {
                     client.reply(mayWrite ? WRITE_LOST : OTHER_LOST);
                 }

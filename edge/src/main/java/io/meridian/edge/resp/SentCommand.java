@@ -16,7 +16,7 @@ sealed interface SentCommand {
     record Internal(Consumer<Reply> onReply) implements SentCommand {}
 
     /** The first command after which the edge cannot match replies with commands any more. */
-    record Unfollowed() implements SentCommand {}
+    record RawRelay() implements SentCommand {}
 
     /**
      * A client's command.
@@ -29,7 +29,7 @@ sealed interface SentCommand {
      * @param rewrite changes the reply, which must be short; null to pass it on as it is
      */
     record Passed(
-            Kind kind,
+            CommandKind kind,
             @Nullable Command command,
             Args line,
             int argumentCount,

@@ -85,14 +85,14 @@ public final class EdgeRestFrontend implements Frontend {
                                 pipeline, limits, noBudget, timeouts, (own, wire, _) -> newClient(own, wire))));
     }
 
-    private RestClient newClient(Timeouts timeouts, ResponseWire wire) {
+    private ClientConnection newClient(Timeouts timeouts, ResponseWire wire) {
         RequestBody body = new RequestBody(bodies, limits.bodyBytesMax());
-        return new RestClient(dispatcher, proxies, limits, timeouts, wire, unsent, heads, body);
+        return new ClientConnection(dispatcher, proxies, limits, timeouts, wire, unsent, heads, body);
     }
 
     @Override
     public void drain(Channel client) {
-        RestClient http1 = client.pipeline().get(RestClient.class);
+        ClientConnection http1 = client.pipeline().get(ClientConnection.class);
         if (http1 != null) {
             http1.drain();
         } else if (!Http2Connection.goAway(client)) {

@@ -20,7 +20,7 @@ import java.util.Locale;
 
 /** Writes the response to one request: the edge's own, or an origin's as it arrives. Confined to the event loop. */
 final class Responder implements CachedReads.Recipient {
-    private final RestClient client;
+    private final ClientConnection client;
     private final ChannelHandlerContext context;
     private final ResponseWire wire;
     private final UnsentResponseBudget unsent;
@@ -29,7 +29,7 @@ final class Responder implements CachedReads.Recipient {
     private boolean keepsAlive;
 
     Responder(
-            RestClient client,
+            ClientConnection client,
             ChannelHandlerContext context,
             ResponseWire wire,
             UnsentResponseBudget unsent,

@@ -16,13 +16,19 @@ import java.util.List;
  *
  * @param reply never an error
  * @param ttlMillis the time until the first of its keys or hash fields expires; {@link Long#MAX_VALUE} if none does
- * @param covered the read saw every write up to this token
- * @param token the read saw nothing beyond this token, which covers {@code covered}
+ * @param lowerBound the read saw every write up to this token
+ * @param upperBound the read saw nothing beyond this token, which covers {@code lowerBound}
  * @param stalenessMillis an upper bound on the age of the state; {@link Long#MAX_VALUE} if unknown
  * @param node the node whose replica was read
  */
 public record Fill(
-        Reply reply, long ttlMillis, String covered, String token, long stalenessMillis, String region, String node) {
+        Reply reply,
+        long ttlMillis,
+        String lowerBound,
+        String upperBound,
+        long stalenessMillis,
+        String region,
+        String node) {
     /** A larger reply would delay the link's other replies and its pushes. */
     public static final int REPLY_BYTES_MAX = 1 << 20;
 
@@ -48,8 +54,8 @@ public record Fill(
         return new Reply.Array(List.of(
                 new Reply.Bulk(encoded.toBytes()),
                 Reply.Int.of(ttlMillis),
-                Reply.Bulk.of(covered),
-                Reply.Bulk.of(token),
+                Reply.Bulk.of(lowerBound),
+                Reply.Bulk.of(upperBound),
                 Reply.Int.of(stalenessMillis),
                 Reply.Bulk.of(region),
                 Reply.Bulk.of(node)));

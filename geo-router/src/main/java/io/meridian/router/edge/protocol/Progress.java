@@ -23,7 +23,7 @@ public record Progress(String token, long stalenessMillis, long ping, long since
     /** The last push of a link whose credential, rights or database have changed. Its entries must be dropped. */
     public static final Reply.Push RESET = new Reply.Push(List.of(RESET_KIND));
 
-    public static boolean isOne(Reply.Push push) {
+    public static boolean isProgress(Reply.Push push) {
         return isOfKind(push, KIND);
     }
 
@@ -35,7 +35,7 @@ public record Progress(String token, long stalenessMillis, long ping, long since
         return !push.items().isEmpty() && push.items().getFirst().equals(kind);
     }
 
-    /** Parses a push that {@link #isOne}; throws CorruptBytesException if it is malformed. */
+    /** Parses a push that {@link #isProgress}; throws CorruptBytesException if it is malformed. */
     public static Progress of(Reply.Push push) {
         Fields fields = new Fields(push);
         var _ = fields.bytes();

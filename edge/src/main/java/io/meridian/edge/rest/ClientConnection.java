@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * One HTTP/1.1 connection or HTTP/2 stream. It assembles requests, and has them served one at a time, in order. While
  * input is waiting for its turn, no more is read. Confined to the event loop.
  */
-final class RestClient extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(RestClient.class);
+final class ClientConnection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final StrictRequestDecoder.Refused TOO_MANY_REQUESTS = new StrictRequestDecoder.Refused(
             HttpResponseStatus.TOO_MANY_REQUESTS,
             FailureKind.BUSY
@@ -71,7 +71,7 @@ final class RestClient extends ChannelInboundHandlerAdapter {
     // Whether no further request is served, so that input is discarded.
     private boolean isFinished;
 
-    RestClient(
+    ClientConnection(
             Dispatcher dispatcher,
             Proxies proxies,
             RestLimits limits,

@@ -8,5 +8,5 @@ import io.meridian.edge.origin.Origins;
 import io.meridian.engine.command.CommandTable;
 
 /** The parts of an edge that all RESP connections use. */
-record Services(
+record RespContext(
         EdgeSettings settings, CommandTable commands, Origins origins, EdgeCache cache, EdgeCounters counters) {}

@@ -5,7 +5,7 @@ import io.meridian.engine.command.Command;
 import org.jspecify.annotations.Nullable;
 
 /** What a command means to the proxy. */
-enum Kind {
+enum CommandKind {
     /** A command that changes nothing that the edge follows, such as PING, or an unknown one. */
     OTHER,
     READ,
@@ -32,10 +32,10 @@ enum Kind {
     SUBSCRIPTION,
     MONITOR,
     /** Describes the nodes to a cluster-mode client. */
-    SHARD;
+    CLUSTER_TOPOLOGY;
 
     /** @param command null if it is unknown */
-    static Kind of(@Nullable Command command) {
+    static CommandKind of(@Nullable Command command) {
         return switch (command) {
             case null -> OTHER;
             case Command.Read _ -> READ;
@@ -44,7 +44,7 @@ enum Kind {
         };
     }
 
-    private static Kind named(String name) {
+    private static CommandKind named(String name) {
         return switch (name) {
             case "AUTH" -> AUTH;
             case "HELLO" -> HELLO;
@@ -73,7 +73,7 @@ enum Kind {
                     "CLUSTER|MYID",
                     "CLUSTER|MYSHARDID",
                     "CLUSTER|REPLICAS",
-                    "CLUSTER|SLAVES" -> SHARD;
+                    "CLUSTER|SLAVES" -> CLUSTER_TOPOLOGY;
             default -> OTHER;
         };
     }
