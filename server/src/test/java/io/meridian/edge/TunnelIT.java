@@ -42,7 +42,7 @@ class TunnelIT {
             assertThat(tunnel.line()).isEqualTo("+OK");
             assertThat(tunnel.response().headers()).containsKey("upstash-sync-token");
             assertThat(tunnel.response().body()).isEqualTo("{\"result\":\"Lima\"}");
-            assertThat(tunnel.get("/readyz", "", CLIENT).status()).isEqualTo(200);
+            assertThat(tunnel.get("/livez", "", CLIENT).status()).isEqualTo(200);
         }
     }
 
