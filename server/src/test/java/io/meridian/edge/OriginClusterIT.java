@@ -67,6 +67,11 @@ class OriginClusterIT {
                 isDone.set(true);
                 load.join();
             }
+            for (String origin : origins) {
+                try (RawLink idle = RawLink.open(cluster.resp(origin), TOKEN)) {
+                    var _ = idle.awaitProgress(latest -> latest.stalenessMillis() < 1_000);
+                }
+            }
         }
     }
 
