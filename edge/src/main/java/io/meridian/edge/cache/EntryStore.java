@@ -86,7 +86,7 @@ final class EntryStore {
         }
     }
 
-    /** Evicts from a database that exceeds its share. It gives way gradually, by as much as each new entry takes. */
+    /** Evicts from a database that exceeds its share, but only as many bytes as each new entry takes. */
     private void trim(DatabaseShare share, long wantedBytes) {
         long freed = 0;
         while (freed < wantedBytes && databases.areSeveral() && share.bytes().get() > shareBytesMax) {
