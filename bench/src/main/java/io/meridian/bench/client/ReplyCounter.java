@@ -26,6 +26,14 @@ public final class ReplyCounter {
     /** Consumes the buffer; throws IllegalStateException for an array or invalid RESP. */
     public void read(ByteBuffer in) {
         while (in.hasRemaining()) {
+            readOne(in);
+        }
+    }
+
+    /** Consumes the buffer up to the end of the next reply; returns false if the buffer ended before that. */
+    public boolean readOne(ByteBuffer in) {
+        long before = replies;
+        while (replies == before && in.hasRemaining()) {
             if (skip > 0) {
                 int step = (int) Math.min(skip, in.remaining());
                 in.position(in.position() + step);
@@ -39,6 +47,7 @@ public final class ReplyCounter {
                 line(in);
             }
         }
+        return replies > before;
     }
 
     private void startReply(byte first) {

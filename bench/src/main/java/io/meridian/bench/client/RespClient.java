@@ -38,17 +38,22 @@ public final class RespClient implements AutoCloseable {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
             socket.connect(target.address(), Math.toIntExact(timeout.toMillis()));
-            RespClient client = new RespClient(socket);
-            if (!target.token().isEmpty()) {
-                client.call("AUTH", target.user(), target.token());
-            }
-            return client;
+            return logIn(socket, target, timeout);
         } catch (IOException e) {
             socket.close();
             throw e;
         }
+    }
+
+    /** Authenticates on a connected socket if the target has a token. The caller may keep using the socket instead. */
+    public static RespClient logIn(Socket socket, Target target, Duration timeout) throws IOException {
+        socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+        RespClient client = new RespClient(socket);
+        if (!target.token().isEmpty()) {
+            client.call("AUTH", target.user(), target.token());
+        }
+        return client;
     }
 
     /** Returns the reply as text, or empty for nil; throws IOException for an error reply. */
@@ -62,6 +67,23 @@ public final class RespClient implements AutoCloseable {
     public void send(String... args) throws IOException {
         out.write(ReplyCounter.encode(args));
         out.flush();
+    }
+
+    /** Sends the first {@code length} bytes, which are encoded commands, without waiting. */
+    public void send(byte[] encoded, int length) throws IOException {
+        out.write(encoded, 0, length);
+        out.flush();
+    }
+
+    /** The value of a field of {@code INFO}; throws IOException if the section lacks it. */
+    public String info(String section, String field) throws IOException {
+        return call("INFO", section)
+                .orElse("")
+                .lines()
+                .filter(line -> line.startsWith(field + ":"))
+                .map(line -> line.substring(field.length() + 1).strip())
+                .findFirst()
+                .orElseThrow(() -> new IOException("INFO has no " + field));
     }
 
     /** Discards all input until either side closes the connection. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.load;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -10,13 +11,22 @@ public final class Payloads {
     /** The number of digits in a key, which makes it 16 bytes long. */
     static final int DIGITS = 12;
 
-    private static final String PREFIX = "key:";
+    static final String PREFIX = "key:";
 
     private Payloads() {}
 
     /** The key with this number. */
     public static String key(long number) {
         return PREFIX + String.format("%0" + DIGITS + "d", number);
+    }
+
+    /** Writes a key's number into an encoded command or reply, without moving the buffer's position. */
+    static void putDigits(ByteBuffer buffer, int index, long number) {
+        long rest = number;
+        for (int at = index + DIGITS - 1; at >= index; at--) {
+            buffer.put(at, (byte) ('0' + rest % 10));
+            rest /= 10;
+        }
     }
 
     /** A value of the given size. */

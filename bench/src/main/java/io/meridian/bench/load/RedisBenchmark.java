@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Runs redis-benchmark, the generator for every load that it supports. */
 public final class RedisBenchmark {
@@ -16,6 +17,7 @@ public final class RedisBenchmark {
     private static final long ENDLESS = Integer.MAX_VALUE;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration READING_INTERVAL = Duration.ofMillis(100);
 
     /**
      * The load to generate.
@@ -51,16 +53,33 @@ public final class RedisBenchmark {
         }
     }
 
+    /** Runs until the condition holds, reading the server's request count ten times a second. */
+    public static Timeline runUntil(Target target, Shape shape, Predicate<Timeline> isDone)
+            throws IOException, InterruptedException {
+        try (RespClient client = RespClient.open(target, TIMEOUT)) {
+            Timeline timeline = new Timeline();
+            long before = commands(client);
+            long started = System.nanoTime();
+            Process process = start(target, shape, ENDLESS);
+            try {
+                while (!isDone.test(timeline)) {
+                    if (process.waitFor(READING_INTERVAL)) {
+                        throw new IOException("redis-benchmark exited early: " + output(process));
+                    }
+                    long requests = commands(client) - before;
+                    timeline.add((System.nanoTime() - started) / 1e9, requests);
+                }
+                return timeline;
+            } finally {
+                process.destroyForcibly();
+                process.onExit().join();
+            }
+        }
+    }
+
     /** The number of commands that the server has processed. */
     private static long commands(RespClient client) throws IOException {
-        String name = "total_commands_processed:";
-        return client.call("INFO", "stats")
-                .orElse("")
-                .lines()
-                .filter(line -> line.startsWith(name))
-                .mapToLong(line -> Long.parseLong(line.substring(name.length()).strip()))
-                .findFirst()
-                .orElseThrow(() -> new IOException("INFO has no total_commands_processed"));
+        return Long.parseLong(client.info("stats", "total_commands_processed"));
     }
 
     /**
@@ -101,8 +120,9 @@ public final class RedisBenchmark {
     }
 
     static List<String> command(Target target, Shape shape, long requests) {
-        List<String> command = new ArrayList<>(
-                List.of("redis-benchmark", "--csv", "-h", Target.HOST, "-p", Integer.toString(target.port())));
+        int port = shape.isOverTls ? target.tlsPort() : target.port();
+        List<String> command =
+                new ArrayList<>(List.of("redis-benchmark", "--csv", "-h", Target.HOST, "-p", Integer.toString(port)));
         if (!target.token().isEmpty()) {
             command.addAll(List.of("--user", target.user(), "-a", target.token()));
         }

@@ -122,11 +122,7 @@ public final class RespLoad {
         private void send(Selector selector) throws IOException {
             for (int i = 0; i < shape.pipeline; i++) {
                 long number = shape.order == KeyOrder.RANDOM ? random.nextLong(shape.keys) : nextKey++ % shape.keys;
-                int at = digitsAt[i] + Payloads.DIGITS;
-                for (int digit = 0; digit < Payloads.DIGITS; digit++) {
-                    out.put(--at, (byte) ('0' + number % 10));
-                    number /= 10;
-                }
+                Payloads.putDigits(out, digitsAt[i], number);
             }
             sent += shape.pipeline;
             awaited += shape.pipeline;

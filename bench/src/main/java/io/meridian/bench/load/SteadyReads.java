@@ -1,90 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.load;
 
-import io.meridian.bench.client.RespClient;
+import io.meridian.bench.client.ReplyCounter;
 import io.meridian.bench.client.Target;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/**
- * Clients that each read a small key at a fixed rate.
- *
- * <p>Latency counts from when a read was due, even if the previous read delayed sending it. This avoids coordinated
- * omission, where a one-second stall would count as a single slow read.
- */
+/** A light {@link OpenLoop} load: clients that each read one small key at a fixed rate, and accept any value. */
 public final class SteadyReads {
     /** The number of connections: enough for every event loop of a node to have some. */
     public static final int CLIENTS = 8;
+
     /** The reads per second on each connection. */
     public static final int RATE = 50;
 
-    private static final long PAUSE_NANOS = 1_000_000_000L / RATE;
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private final OpenLoop loop;
 
-    private final String key;
-    private final List<CompletableFuture<Histogram>> clients = new ArrayList<>();
-    private volatile long from = Long.MAX_VALUE;
-    private volatile long until = Long.MAX_VALUE;
+    private SteadyReads(OpenLoop loop) {
+        this.loop = loop;
+    }
 
-    private SteadyReads(String key) {
-        this.key = key;
+    private static final class Get implements Exchange {
+        private final byte[] request;
+
+        Get(String key) {
+            this.request = ReplyCounter.encode("GET", key);
+        }
+
+        @Override
+        public int requestBytes() {
+            return request.length;
+        }
+
+        @Override
+        public void putRequest(ByteBuffer out, long random) {
+            out.put(request);
+        }
+
+        @Override
+        public boolean isRightReply(ByteBuffer in, int start, int end, long random) {
+            return in.get(start) == '$';
+        }
+    }
+
+    /** The reads of a key at the target's consistency level, for a loop with several flows. */
+    public static OpenLoop.Flow flow(Target target, String key) {
+        return new OpenLoop.Flow(target, new Get(key), CLIENTS, CLIENTS * RATE, 1);
     }
 
     /** Starts reading a key at the target's consistency level. */
     public static SteadyReads start(Target target, String key) throws IOException {
-        SteadyReads reads = new SteadyReads(key);
-        Executor threads = task -> Thread.ofPlatform().daemon().start(task);
-        for (int i = 0; i < CLIENTS; i++) {
-            // Stagger the clients.
-            long first = System.nanoTime() + PAUSE_NANOS * i / CLIENTS;
-            RespClient client = RespClient.open(target, TIMEOUT);
-            reads.clients.add(CompletableFuture.supplyAsync(() -> reads.run(client, first), threads));
-        }
-        return reads;
-    }
-
-    private Histogram run(RespClient client, long first) {
-        Histogram latencies = new Histogram(3);
-        try (client) {
-            for (long due = first; due < until; due += PAUSE_NANOS) {
-                for (long early = due - System.nanoTime(); early > 0; early = due - System.nanoTime()) {
-                    LockSupport.parkNanos(early);
-                }
-                boolean counts = due >= from;
-                var _ = client.call("GET", key);
-                if (counts) {
-                    latencies.recordValue(System.nanoTime() - due);
-                }
-            }
-            return latencies;
-        } catch (IOException e) {
-            throw new IllegalStateException("a GET failed", e);
-        }
+        return new SteadyReads(OpenLoop.start(List.of(flow(target, key))));
     }
 
     /** Starts recording, for reads that are due from now on. */
     public void startRecording() {
-        from = System.nanoTime();
+        loop.startRecording();
     }
 
     /** Stops once all reads already due are answered, and returns their latencies in nanoseconds. */
-    public Histogram stop() throws InterruptedException {
-        until = System.nanoTime();
-        Histogram all = new Histogram(3);
-        for (CompletableFuture<Histogram> client : clients) {
-            try {
-                all.add(client.get());
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("a reading client failed", e.getCause());
-            }
-        }
-        return all;
+    public Histogram stop() throws IOException, InterruptedException {
+        return loop.stop().flows().getFirst();
     }
 }

@@ -16,7 +16,6 @@ import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -44,13 +43,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 if every command was measured, 75 if other processes disturbed the " + "measurement."
         })
 public final class HugeCommand implements Callable<Integer> {
-    private static final List<String> LEVELS = List.of("eventual", "session", "linearizable");
     private static final long ELEMENTS_MIN = 10_000;
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** The minimum time for which reads are recorded, so that a command's deferred work is included. */
-    private static final Duration RECORDING_MIN = Duration.ofSeconds(1);
-
-    private static final Duration LEAD = Duration.ofMillis(200);
 
     @Spec
     private CommandSpec spec;
@@ -68,6 +61,14 @@ public final class HugeCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "COMMAND",
+            description = "Measure only the commands with these names, such as KEYS,SPOP, and write only their data. "
+                    + "PING is the baseline.")
+    private List<String> only = new ArrayList<>();
+
+    @Option(
             names = "--markdown",
             paramLabel = "FILE",
             description = "Also write the table to a file, between its \"huge\" markers if it exists.")
@@ -75,15 +76,6 @@ public final class HugeCommand implements Callable<Integer> {
 
     @Mixin
     private MeasuringOptions measuring;
-
-    /** The results for one command: its maximum duration, and the latency of concurrent reads. */
-    private static final class Results {
-        /** The read latencies for each consistency level, in nanoseconds. */
-        private final List<Histogram> reads = new ArrayList<>();
-
-        private long nanos;
-        private String refusal = "";
-    }
 
     // picocli injects the fields.
     @SuppressWarnings("NullAway.Init")
@@ -95,6 +87,7 @@ public final class HugeCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--elements must be at least " + ELEMENTS_MIN + ", and --rounds at least 1");
         }
+        List<String> commands = commands();
         Path root = Path.of(System.getProperty("meridian.root", "")).toAbsolutePath();
         Path folder = root.resolve("bench/target/huge");
         QuietRule quiet = measuring.quiet();
@@ -103,12 +96,12 @@ public final class HugeCommand implements Callable<Integer> {
                 root.resolve("server/target/meridian/bin/meridian"), folder, measuring.javaOpts())) {
             Target target = region.leader().target();
             quiet.await();
-            var _ = round(target);
+            var _ = round(target, commands);
             Reading before = Machine.read(region.pids());
-            Map<String, Results> results = new LinkedHashMap<>();
+            Map<String, HugeRun> results = new LinkedHashMap<>();
             for (int round = 1; round <= rounds; round++) {
                 progress("round " + round + " of " + rounds);
-                round(target).forEach((line, now) -> results.merge(line, now, HugeCommand::merge));
+                round(target, commands).forEach((line, now) -> results.merge(line, now, HugeRun::merge));
             }
             Usage usage = before.until(Machine.read(region.pids()));
             if (!quiet.isForced() && !quiet.accepts(usage)) {
@@ -134,27 +127,32 @@ public final class HugeCommand implements Callable<Integer> {
         }
     }
 
+    private List<String> commands() {
+        List<String> names =
+                only.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList();
+        for (String name : names) {
+            if (!HugeValues.names().contains(name)) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "unknown command " + name + "; the commands are " + String.join(", ", HugeValues.names()));
+            }
+        }
+        return names.isEmpty() ? HugeValues.COMMANDS : HugeValues.named(names);
+    }
+
     private void progress(String text) {
         PrintWriter progress = spec.commandLine().getErr();
         progress.println(text);
         progress.flush();
     }
 
-    private static Results merge(Results one, Results other) {
-        for (int level = 0; level < LEVELS.size(); level++) {
-            one.reads.get(level).add(other.reads.get(level));
-        }
-        one.nanos = Math.max(one.nanos, other.nanos);
-        return one;
-    }
-
     /** Recreates the values and runs each command once. */
-    private Map<String, Results> round(Target target) throws IOException, InterruptedException {
-        Map<String, Results> results = new LinkedHashMap<>();
-        try (RespClient client = RespClient.open(target, TIMEOUT)) {
-            HugeValues.write(client, elements);
-            for (String line : HugeValues.COMMANDS) {
-                Results now = measure(target, client, line);
+    private Map<String, HugeRun> round(Target target, List<String> commands) throws IOException, InterruptedException {
+        Map<String, HugeRun> results = new LinkedHashMap<>();
+        try (RespClient client = RespClient.open(target, HugeRun.TIMEOUT)) {
+            HugeValues.write(client, elements, commands);
+            for (String line : commands) {
+                HugeRun now = HugeRun.measure(target, client, line);
                 results.put(line, now);
                 progress("    " + line + ": " + row(now));
             }
@@ -162,40 +160,18 @@ public final class HugeCommand implements Callable<Integer> {
         return results;
     }
 
-    private static Results measure(Target target, RespClient client, String line)
-            throws IOException, InterruptedException {
-        Results results = new Results();
-        List<SteadyReads> readers = new ArrayList<>();
-        for (String level : LEVELS) {
-            readers.add(SteadyReads.start(target.withConsistency(level), HugeValues.smallKey(1)));
-        }
-        Thread.sleep(LEAD); // let the reads run first, so that connection setup is not measured
-        readers.forEach(SteadyReads::startRecording);
-        long started = System.nanoTime();
-        try {
-            client.run(line.split(" ", -1));
-        } catch (IOException refused) {
-            results.refusal = String.valueOf(refused.getMessage());
-        }
-        results.nanos = System.nanoTime() - started;
-        Thread.sleep(Math.max(
-                0, RECORDING_MIN.toMillis() - results.nanos / 1_000_000)); // the rest of the recording interval
-        for (SteadyReads reader : readers) {
-            results.reads.add(reader.stop());
-        }
-        return results;
-    }
-
-    private String table(Map<String, Results> results, boolean isValid) {
+    private String table(Map<String, HugeRun> results, boolean isValid) {
         StringBuilder text =
                 new StringBuilder(isValid ? "" : "**Not valid as a measurement**: other processes used the machine. ");
         text.append(String.format(
                 Locale.ROOT,
-                "Measured on %s with `bin/meridian bench huge` on %s: one node, with %,d elements in "
-                        + "each value (250,000 in a `part`) and %,d small keys. At each consistency level, %d "
+                "Measured on %s with `bin/meridian bench huge%s` on %s: one node, with %,d elements in "
+                        + "each value (250,000 in a `part`) and, for commands on the keyspace, %,d small keys. "
+                        + "At each consistency level, %d "
                         + "clients each sent %d reads per second. Rounds: %d; the table shows the longest "
                         + "duration and the latency over all reads.%n%n",
                 LocalDate.now(ZoneOffset.UTC),
+                only.isEmpty() ? "" : " --only " + String.join(",", only),
                 Machine.description(),
                 elements,
                 elements,
@@ -203,9 +179,9 @@ public final class HugeCommand implements Callable<Integer> {
                 SteadyReads.RATE,
                 rounds));
         text.append("| command | duration |");
-        LEVELS.forEach(level -> text.append(" `GET`, ").append(level).append(": p50 | p99 | max |"));
+        HugeRun.LEVELS.forEach(level -> text.append(" `GET`, ").append(level).append(": p50 | p99 | max |"));
         text.append("\n|---|---:|")
-                .append("---:|---:|---:|".repeat(LEVELS.size()))
+                .append("---:|---:|---:|".repeat(HugeRun.LEVELS.size()))
                 .append('\n');
         results.forEach((line, now) -> text.append("| ")
                 .append(line.equals(HugeValues.BASELINE) ? "baseline" : "`" + line + "`")
@@ -215,10 +191,10 @@ public final class HugeCommand implements Callable<Integer> {
         return text.toString();
     }
 
-    private static String row(Results results) {
-        StringBuilder row = new StringBuilder(results.refusal.isEmpty() ? "" : "failed: " + results.refusal + ", ");
-        row.append(text(results.nanos));
-        for (Histogram reads : results.reads) {
+    private static String row(HugeRun results) {
+        StringBuilder row = new StringBuilder(results.refusal().isEmpty() ? "" : "failed: " + results.refusal() + ", ");
+        row.append(text(results.nanos()));
+        for (Histogram reads : results.reads()) {
             row.append(" | ").append(text(reads.getValueAtPercentile(50)));
             row.append(" | ").append(text(reads.getValueAtPercentile(99)));
             row.append(" | ").append(text(reads.getMaxValue()));

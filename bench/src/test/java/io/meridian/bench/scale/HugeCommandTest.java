@@ -34,4 +34,14 @@ class HugeCommandTest {
 
         assertThat(page).content().contains("<!-- huge: begin -->\n\none\n\n<!-- huge: end -->", "two");
     }
+
+    @Test
+    void rejectsAnUnknownCommand() {
+        StringWriter errors = new StringWriter();
+        CommandLine line = new CommandLine(new HugeCommand());
+        line.setErr(new PrintWriter(errors, true));
+
+        assertThat(line.execute("--only", "keys,nope")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(errors.toString()).contains("unknown command NOPE; the commands are PING, KEYS, SCAN");
+    }
 }

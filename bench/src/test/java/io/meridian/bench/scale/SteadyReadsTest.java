@@ -42,12 +42,26 @@ class SteadyReadsTest {
         Needs.program("redis-server");
         try (RedisServer redis = RedisServer.start("redis-server", List.of(), "everysec", folder);
                 RespClient client = RespClient.open(redis.target(), TIMEOUT)) {
-            HugeValues.write(client, 10_000);
+            HugeValues.write(client, 10_000, HugeValues.COMMANDS);
             assertThat(client.call("DBSIZE")).contains("10012");
             for (String line : HugeValues.COMMANDS) {
                 client.run(line.split(" "));
             }
             assertThat(client.call("DBSIZE")).contains("0");
+        }
+    }
+
+    @Test
+    void selectedCommandsGetOnlyTheirData(@TempDir Path folder) throws Exception {
+        Needs.program("redis-server");
+        try (RedisServer redis = RedisServer.start("redis-server", List.of(), "everysec", folder);
+                RespClient client = RespClient.open(redis.target(), TIMEOUT)) {
+            List<String> commands = HugeValues.named(List.of("DEL"));
+            HugeValues.write(client, 10_000, commands);
+
+            assertThat(commands).containsExactly(HugeValues.SUNIONSTORE, "DEL set:2");
+            assertThat(client.call("SCARD", "set")).contains("10000");
+            assertThat(client.call("DBSIZE")).contains("1001");
         }
     }
 }
