@@ -2,6 +2,7 @@
 package io.meridian.bench.system;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -16,8 +17,10 @@ public final class HeapProbe {
 
     /** Runs a full garbage collection in the JVM and returns its heap usage in bytes. */
     public static long liveBytes(long pid) throws IOException, InterruptedException {
-        jcmd(pid, "GC.run");
-        return usedBytes(jcmd(pid, "GC.heap_info"));
+        // Unlike GC.run, this collects fully even with -XX:+ExplicitGCInvokesConcurrent. The JVM prints the histogram
+        // while it is paused, so a process that probes itself could not read it.
+        jcmd(pid, "GC.class_histogram", Redirect.DISCARD);
+        return usedBytes(jcmd(pid, "GC.heap_info", Redirect.PIPE));
     }
 
     static long usedBytes(String heapInfo) throws IOException {
@@ -28,15 +31,16 @@ public final class HeapProbe {
         return Long.parseLong(used.group(1)) * 1024;
     }
 
-    private static String jcmd(long pid, String command) throws IOException, InterruptedException {
+    private static String jcmd(long pid, String command, Redirect stdout) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid), command)
                 .redirectErrorStream(true)
+                .redirectOutput(stdout)
                 .start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException("jcmd " + command + ": " + output);
+            throw new IOException("jcmd " + command + " failed: " + output);
         }
         return output;
     }
