@@ -3,6 +3,7 @@ package io.meridian.bench.compare;
 
 import io.meridian.bench.compare.measure.Recorder;
 import io.meridian.bench.compare.plan.Build;
+import io.meridian.bench.compare.plan.LargeLoads;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.plan.Row;
 import io.meridian.bench.compare.report.BarChart;
@@ -12,12 +13,15 @@ import io.meridian.bench.compare.report.Report;
 import io.meridian.bench.compare.stage.Comparison;
 import io.meridian.bench.compare.stage.RedisPeer;
 import io.meridian.bench.compare.workload.FigureKey;
+import io.meridian.bench.compare.workload.Load;
 import io.meridian.bench.compare.workload.Peer;
 import io.meridian.bench.docs.MarkedSection;
 import io.meridian.bench.machine.Machine;
 import io.meridian.bench.machine.MeasuringOptions;
 import io.meridian.bench.machine.NoisyMachineException;
 import io.meridian.bench.system.Cores;
+import io.meridian.bench.system.Disk;
+import io.meridian.bench.system.RedisTls;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -79,9 +83,32 @@ public final class CompareCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "ROW",
             completionCandidates = Row.Names.class,
-            description = "Measure only these rows: ${COMPLETION-CANDIDATES}. The last three are groups: the "
-                    + "headline table, the commands of each data type, and the memory of each data type.")
+            description = "Measure only these rows: ${COMPLETION-CANDIDATES}. The names from cold-start on are "
+                    + "groups of rows; docs/benchmarks.md describes them.")
     private List<String> only = new ArrayList<>();
+
+    @Option(
+            names = "--large-keys",
+            paramLabel = "COUNT",
+            defaultValue = "" + LargeLoads.FULL_KEYS,
+            description = "Number of keys or elements in the groups tail and huge; the rows for one million get a "
+                    + "tenth. Any other count than the default is for trials. Default: ${DEFAULT-VALUE}.")
+    private long largeKeys;
+
+    @Option(
+            names = "--large-rounds",
+            paramLabel = "COUNT",
+            defaultValue = "1",
+            description = "Number of rounds that include the groups tail and huge. Default: 1.")
+    private int largeRounds;
+
+    @Option(
+            names = "--tail-seconds",
+            paramLabel = "SECONDS",
+            defaultValue = "20",
+            description = "Minimum duration of each measurement in the group tail, and the interval between "
+                    + "snapshots. Default: 20.")
+    private int tailSeconds;
 
     @Option(
             names = "--beside",
@@ -160,38 +187,57 @@ public final class CompareCommand implements Callable<Integer> {
             progress.printf("meridian bench: --own-cores needs %d cores; all cores will be shared%n", Cores.NEEDED);
         }
         cores.use();
+        String hardware = machine + ", " + cores.description();
+        Comparison comparison = new Comparison(plan, progress);
+        Recorder recorder = comparison.recorder();
         try {
-            Recorder recorder = new Comparison(plan, progress).run();
-            ComparisonReport report = plan.earlier().isEmpty()
-                    ? new Report(plan, recorder.figures(), recorder.failures())
-                    : new BesideReport(plan, recorder.figures(), recorder.failures());
-            String hardware = machine + ", " + cores.description();
-            String text = report.markdown(heading(plan, recorder, hardware));
-            spec.commandLine().getOut().println(text);
-            spec.commandLine().getOut().flush();
-            if (markdown != null) {
-                MarkedSection.write(markdown, text);
-            }
-            if (chart != null) {
-                List<String> caption = Stream.of(
-                                hardware,
-                                recorder.validity(rounds).replace("**", "").strip())
-                        .filter(line -> !line.isEmpty())
-                        .toList();
-                Files.writeString(chart, BarChart.svg(plan, recorder.figures(), caption));
-            }
-            return report.passes() ? 0 : 1;
+            comparison.run();
         } catch (NoisyMachineException e) {
+            if (!recorder.figures().isEmpty()) {
+                print(report(plan, recorder).markdown("**Incomplete**: " + e.getMessage()));
+            }
             progress.println("meridian bench: " + e.getMessage());
             progress.flush();
             return NoisyMachineException.STATUS;
         }
+
+        ComparisonReport report = report(plan, recorder);
+        String text = report.markdown(heading(plan, recorder, hardware));
+        print(text);
+        if (markdown != null) {
+            MarkedSection.write(markdown, text);
+        }
+        if (chart != null) {
+            List<String> caption = Stream.of(hardware, recorder.validity(rounds), sizeWarning(plan))
+                    .map(line -> line.replace("**", "").strip())
+                    .filter(line -> !line.isEmpty())
+                    .toList();
+            Files.writeString(chart, BarChart.svg(plan, recorder.figures(), caption));
+        }
+        return report.passes() ? 0 : 1;
+    }
+
+    private static ComparisonReport report(Plan plan, Recorder recorder) {
+        return plan.earlier().isEmpty()
+                ? new Report(plan, recorder.figures(), recorder.failures())
+                : new BesideReport(plan, recorder.figures(), recorder.failures());
+    }
+
+    private void print(String text) {
+        spec.commandLine().getOut().println(text);
+        spec.commandLine().getOut().flush();
     }
 
     private Plan plan() {
         if (rounds < 1 || seconds < 1 || warmUp < 1 || threads.stream().anyMatch(count -> count < 1)) {
             throw new ParameterException(
                     spec.commandLine(), "--rounds, --seconds, --warm-up and --threads must be at least 1");
+        }
+        if (largeRounds < 1 || tailSeconds < 1) {
+            throw new ParameterException(spec.commandLine(), "--large-rounds and --tail-seconds must be at least 1");
+        }
+        if (largeKeys < LargeLoads.KEYS_MIN) {
+            throw new ParameterException(spec.commandLine(), "--large-keys must be at least " + LargeLoads.KEYS_MIN);
         }
         if (isInTurns && beside != null) {
             throw new ParameterException(spec.commandLine(), "--beside always takes turns; omit --in-turns");
@@ -216,6 +262,7 @@ public final class CompareCommand implements Callable<Integer> {
                 rounds,
                 Duration.ofSeconds(seconds),
                 Duration.ofSeconds(warmUp),
+                new LargeLoads(largeKeys, largeRounds, Duration.ofSeconds(tailSeconds)),
                 threadCounts(),
                 build,
                 earlier,
@@ -228,7 +275,10 @@ public final class CompareCommand implements Callable<Integer> {
 
     private Set<Peer> selectedPeers() {
         try {
-            return Peer.meridianAnd(peers.isEmpty() ? ALL_PEERS : peers);
+            return Peer.meridianAnd(peers.isEmpty() ? ALL_PEERS : peers).stream()
+                    .filter(peer -> only.isEmpty()
+                            || only.stream().anyMatch(name -> Row.peersOf(name).contains(peer)))
+                    .collect(Collectors.toSet());
         } catch (IllegalArgumentException unknown) {
             throw new ParameterException(spec.commandLine(), String.valueOf(unknown.getMessage()), unknown);
         }
@@ -272,7 +322,7 @@ public final class CompareCommand implements Callable<Integer> {
             }
             rows.addAll(named);
         }
-        return rows;
+        return rows.stream().distinct().toList();
     }
 
     /** Checks for the required programs up front, so that a missing one does not fail the run minutes later. */
@@ -287,8 +337,9 @@ public final class CompareCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     "not found on the PATH: " + String.join(", ", missing)
-                            + "; on Debian: apt-get install redis-server redis-tools etcd-server wrk, and"
-                            + " build/fetch valkey");
+                            + "; on Debian: apt-get install redis-server redis-tools etcd-server wrk openssl gcc, and"
+                            + " build/fetch valkey"
+                            + (missing.contains(Disk.COMPILER) ? "; the slow-fsync rows need a C compiler" : ""));
         }
     }
 
@@ -299,7 +350,8 @@ public final class CompareCommand implements Callable<Integer> {
                 .map(RedisPeer::program)
                 .distinct()
                 .forEach(programs::add);
-        if (wanted.stream().anyMatch(key -> key.load().request().isPresent())) {
+        if (wanted.stream()
+                .anyMatch(key -> key.load().request().isPresent() || key.load().isOfColdStart())) {
             programs.add("redis-benchmark");
         }
         if (wanted.stream().anyMatch(key -> key.peer() == Peer.ETCD)) {
@@ -307,6 +359,14 @@ public final class CompareCommand implements Callable<Integer> {
         }
         if (wanted.stream().anyMatch(key -> key.load().isOverRest())) {
             programs.add("wrk");
+        }
+        if (wanted.stream()
+                .anyMatch(key -> key.load().isOverTls()
+                        && RedisPeer.ALL.stream().anyMatch(redis -> redis.peer() == key.peer()))) {
+            programs.add(RedisTls.PROGRAM);
+        }
+        if (wanted.stream().anyMatch(key -> key.load().disk() == Disk.SLOW_FSYNC)) {
+            programs.add(Disk.COMPILER);
         }
         return programs;
     }
@@ -318,10 +378,11 @@ public final class CompareCommand implements Callable<Integer> {
 
     private String heading(Plan plan, Recorder recorder, String machine) {
         return recorder.validity(plan.rounds())
+                + sizeWarning(plan)
                 + String.format(
                         Locale.ROOT,
                         "Measured on %s with `bin/meridian bench compare%s%s%s --rounds %d --seconds %d --warm-up %d"
-                                + " --threads %s%s%s` on %s, %s. Other processes used at most %.2f cores during a"
+                                + " --threads %s%s%s%s` on %s, %s. Other processes used at most %.2f cores during a"
                                 + " measurement.",
                         LocalDate.now(ZoneOffset.UTC),
                         plan.earlier().isEmpty() ? "" : " --beside FOLDER",
@@ -331,10 +392,29 @@ public final class CompareCommand implements Callable<Integer> {
                         seconds,
                         warmUp,
                         plan.threads().stream().map(String::valueOf).collect(Collectors.joining(",")),
+                        largeOptions(plan),
                         peers.isEmpty() ? "" : " --peers " + String.join(",", peers),
                         only.isEmpty() ? "" : " --only " + String.join(",", only),
                         machine,
                         plan.nodesHaveCache() ? "nodes with the AOT cache" : "nodes without an AOT cache",
                         recorder.disturbance());
+    }
+
+    private String largeOptions(Plan plan) {
+        if (plan.loads().stream().noneMatch(Load::isLarge)) {
+            return "";
+        }
+        return (plan.large().isFullSize() ? "" : " --large-keys " + largeKeys) + " --large-rounds " + largeRounds
+                + " --tail-seconds " + tailSeconds;
+    }
+
+    /** Empty unless the titles of some rows state another size than was measured. */
+    private static String sizeWarning(Plan plan) {
+        return plan.large().isFullSize() || plan.loads().stream().noneMatch(Load::isLarge)
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        "**Scaled**: the rows for ten million keys or elements had %,d, and those for one million a tenth. ",
+                        plan.large().keys());
     }
 }

@@ -5,12 +5,12 @@ import io.meridian.bench.client.Http;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -127,7 +127,7 @@ public final class MeridianRegion implements AutoCloseable {
         this.groups = groups;
         this.launcher = launcher;
         this.folder = folder;
-        this.environment = javaOpts.isEmpty() ? Map.of() : Map.of("MERIDIAN_JAVA_OPTS", javaOpts);
+        this.environment = new HashMap<>(javaOpts.isEmpty() ? Map.of() : Map.of("MERIDIAN_JAVA_OPTS", javaOpts));
         this.nodes = nodes;
         this.network = network;
     }
@@ -142,35 +142,39 @@ public final class MeridianRegion implements AutoCloseable {
      */
     public static MeridianRegion start(Path launcher, Path folder, String javaOpts, boolean hasRemoteRegion)
             throws IOException, InterruptedException {
-        return start(launcher, folder, javaOpts, hasRemoteRegion, false);
+        return start(launcher, folder, javaOpts, VOTERS, hasRemoteRegion);
     }
 
     /**
-     * Starts the nodes, optionally with certificates.
+     * Starts only the home region.
      *
+     * @param environment additional variables for the nodes
      * @param hasCertificates whether clients may also use TLS; traffic between nodes stays in plain text
      */
     public static MeridianRegion start(
-            Path launcher, Path folder, String javaOpts, boolean hasRemoteRegion, boolean hasCertificates)
+            Path launcher, Path folder, String javaOpts, Map<String, String> environment, boolean hasCertificates)
             throws IOException, InterruptedException {
-        return start(launcher, folder, javaOpts, VOTERS, hasRemoteRegion, hasCertificates);
+        MeridianRegion region = new MeridianRegion(
+                launcher, folder.toAbsolutePath(), javaOpts, newNodes(HOME, VOTERS), (_, _, port) -> port);
+        region.environment.putAll(environment);
+        return start(region, hasCertificates);
     }
 
     /** Starts a region with a single node. */
     public static MeridianRegion startSingleNode(Path launcher, Path folder, String javaOpts)
             throws IOException, InterruptedException {
-        return start(launcher, folder, javaOpts, 1, false, false);
+        return start(launcher, folder, javaOpts, 1, false);
     }
 
     private static MeridianRegion start(
-            Path launcher, Path folder, String javaOpts, int voters, boolean hasRemoteRegion, boolean hasCertificates)
+            Path launcher, Path folder, String javaOpts, int voters, boolean hasRemoteRegion)
             throws IOException, InterruptedException {
         List<Node> nodes = new ArrayList<>(newNodes(HOME, voters));
         nodes.addAll(newNodes(REMOTE, hasRemoteRegion ? 1 : 0));
         return start(
                 new MeridianRegion(
                         launcher, folder.toAbsolutePath(), javaOpts, List.copyOf(nodes), (_, _, port) -> port),
-                hasCertificates);
+                false);
     }
 
     /** Starts the home region and the given other regions, with three nodes each, connected by the given network. */
@@ -352,20 +356,15 @@ public final class MeridianRegion implements AutoCloseable {
     /** Creates certificates for all nodes and adds them to the configuration files. */
     private void createCertificates() throws IOException, InterruptedException {
         Path certificates = folder.resolve("certs");
-        Process process = new ProcessBuilder(
-                        launcher.toString(),
-                        "certs",
-                        "--config",
-                        configuration(nodes.getFirst()).toString(),
-                        "--out",
-                        certificates.toString())
-                .redirectErrorStream(true)
-                .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("cannot create certificates: " + output.strip());
-        }
+        Programs.run(
+                folder,
+                launcher.toAbsolutePath().toString(),
+                "certs",
+                "--config",
+                configuration(nodes.getFirst()).toString(),
+                "--out",
+                certificates.toString());
+
         for (Node node : nodes) {
             Files.writeString(
                     configuration(node),
@@ -465,6 +464,13 @@ public final class MeridianRegion implements AutoCloseable {
     /** The commit index of the home region's first group, at its leader. */
     public long commitIndex() throws IOException, InterruptedException {
         return Long.parseLong(groupLine(leader(), 0).replaceFirst(".*,commit=(\\d+).*", "$1"));
+    }
+
+    /** The number of snapshots with changes to the default database that the node has completed. */
+    public long snapshotsSaved(Node node) throws IOException {
+        try (RespClient client = RespClient.open(node.target(), TIMEOUT)) {
+            return Long.parseLong(client.info("persistence", "aof_rewrites"));
+        }
     }
 
     private static String groupLine(Node node, int group) throws IOException {

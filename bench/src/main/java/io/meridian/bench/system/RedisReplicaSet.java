@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A Redis or Valkey primary with zero or more asynchronous replicas, all with the same fsync policy. */
 public final class RedisReplicaSet implements AutoCloseable {
@@ -20,17 +21,27 @@ public final class RedisReplicaSet implements AutoCloseable {
     /** The primary comes first. */
     private final List<RedisServer> servers = new ArrayList<>();
 
-    private RedisReplicaSet() {}
+    private final Map<String, String> environment;
+
+    private RedisReplicaSet(Map<String, String> environment) {
+        this.environment = environment;
+    }
 
     /**
      * Starts the servers, and returns once every replica is in sync.
      *
      * @param options extra options for the primary
+     * @param environment additional variables for all servers
      */
     public static RedisReplicaSet start(
-            String program, List<String> options, String appendFsync, int replicas, Path folder)
+            String program,
+            List<String> options,
+            String appendFsync,
+            int replicas,
+            Map<String, String> environment,
+            Path folder)
             throws IOException, InterruptedException {
-        RedisReplicaSet set = new RedisReplicaSet();
+        RedisReplicaSet set = new RedisReplicaSet(environment);
         try {
             set.add(program, options, appendFsync, folder.resolve("primary"));
             List<String> replicaOf = List.of(
@@ -50,7 +61,7 @@ public final class RedisReplicaSet implements AutoCloseable {
             throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(REPLICATION);
         all.addAll(options);
-        servers.add(RedisServer.start(program, all, appendFsync, folder));
+        servers.add(RedisServer.start(program, all, appendFsync, environment, folder));
     }
 
     /** The primary. */

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A redis-server or valkey-server with an append-only file; snapshots and AOF rewrites are off, because they would slow
- * it down.
+ * A redis-server or valkey-server with an append-only file; automatic snapshots and AOF rewrites are off, because they
+ * would slow it down.
  */
 public final class RedisServer implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
@@ -37,6 +37,13 @@ public final class RedisServer implements AutoCloseable {
      */
     public static RedisServer start(String program, List<String> options, String appendFsync, Path folder)
             throws IOException, InterruptedException {
+        return start(program, options, appendFsync, Map.of(), folder);
+    }
+
+    /** Starts the server with additional environment variables. */
+    static RedisServer start(
+            String program, List<String> options, String appendFsync, Map<String, String> environment, Path folder)
+            throws IOException, InterruptedException {
         Files.createDirectories(folder);
         int port = Ports.next();
         List<String> command = new ArrayList<>(List.of(
@@ -57,7 +64,7 @@ public final class RedisServer implements AutoCloseable {
                 ""));
         command.addAll(options);
         ServerProcess process = ServerProcess.start(
-                Path.of(program).getFileName().toString(), Cores.inUse().asOnlyServer(command), Map.of(), folder);
+                Path.of(program).getFileName().toString(), Cores.inUse().asOnlyServer(command), environment, folder);
         RedisServer server = new RedisServer(process, port);
         try {
             Await.until(program, START_TIMEOUT, () -> {
@@ -93,17 +100,30 @@ public final class RedisServer implements AutoCloseable {
         return Long.parseLong(info("memory", "used_memory"));
     }
 
+    /** Starts saving a snapshot in a child process. */
+    public void startSnapshot() throws IOException {
+        call("BGSAVE");
+    }
+
+    /** The number of snapshots completed; throws IOException if the last one failed. */
+    public long snapshotsSaved() throws IOException {
+        // The server counts a snapshot when it starts.
+        long started = Long.parseLong(info("persistence", "rdb_saves"));
+        long running = Long.parseLong(info("persistence", "rdb_bgsave_in_progress"));
+        if (!info("persistence", "rdb_last_bgsave_status").equals("ok")) {
+            throw new IOException("BGSAVE failed");
+        }
+        return started - running;
+    }
+
     public String version() throws IOException {
         return info("server", "redis_version");
     }
 
     private String info(String section, String field) throws IOException {
-        return call("INFO", section)
-                .lines()
-                .filter(line -> line.startsWith(field + ":"))
-                .map(line -> line.substring(field.length() + 1).strip())
-                .findFirst()
-                .orElseThrow(() -> new IOException("INFO has no " + field));
+        try (RespClient client = RespClient.open(target(), TIMEOUT)) {
+            return client.info(section, field);
+        }
     }
 
     private String call(String... args) throws IOException {

@@ -23,6 +23,9 @@ class CompareCommandTest {
         "--rounds,  0,   must be at least 1",
         "--rounds,  x,   Invalid value for option",
         "--threads, 0,   must be at least 1",
+        "--large-keys, 9999, must be at least 10000",
+        "--large-rounds, 0, must be at least 1",
+        "--tail-seconds, 0, must be at least 1",
         "--peers,   pg,  unknown peer pg",
         "--only=get, --peers=etcd, none of these rows",
         "--beside=old, --chart=chart.svg, cannot be combined",
@@ -50,15 +53,16 @@ class CompareCommandTest {
     @Test
     void requiresOnlyTheProgramsThatTheRowsNeed() {
         assertThat(programs(Row.LEARNER, Row.IDLE, Row.RESTART)).isEmpty();
+        assertThat(programs(Row.COLD_FIRST, Row.HUGE_SPOP)).containsExactly("redis-benchmark");
         assertThat(programs(Row.SET_ALONE)).containsExactly("etcd");
         assertThat(programs(Row.MEMORY)).containsExactly("redis-server", "valkey-server");
         assertThat(programs(Row.REST_P16)).containsExactly("redis-benchmark", "wrk");
         assertThat(programs(Row.REST)).containsExactly("redis-benchmark", "wrk");
         assertThat(programs(Row.values()))
-                .containsExactly("redis-server", "valkey-server", "redis-benchmark", "etcd", "wrk");
+                .containsExactly("redis-server", "valkey-server", "redis-benchmark", "etcd", "wrk", "openssl", "cc");
         assertThat(CompareCommand.programs(
                         PlanTest.besidePlan(List.of(Row.values())).wanted()))
-                .containsExactly("redis-benchmark", "wrk");
+                .containsExactly("redis-benchmark", "wrk", "cc");
     }
 
     private static List<String> programs(Row... rows) {

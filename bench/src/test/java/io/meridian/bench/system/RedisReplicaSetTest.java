@@ -8,6 +8,7 @@ import io.meridian.bench.client.RespClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,7 @@ class RedisReplicaSetTest {
     @Test
     void bothReplicasStayInSyncAcrossAPause(@TempDir Path folder) throws Exception {
         Needs.program("redis-server");
-        try (RedisReplicaSet set = RedisReplicaSet.start("redis-server", List.of(), "always", 2, folder);
+        try (RedisReplicaSet set = RedisReplicaSet.start("redis-server", List.of(), "always", 2, Map.of(), folder);
                 RespClient client = RespClient.open(set.target(), Duration.ofSeconds(30))) {
             set.pause();
             set.resume();

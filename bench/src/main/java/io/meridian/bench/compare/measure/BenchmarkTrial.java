@@ -9,9 +9,11 @@ import io.meridian.bench.compare.workload.Workload;
 import io.meridian.bench.load.RedisBenchmark;
 import io.meridian.bench.load.Result;
 import io.meridian.bench.load.Subscribers;
+import io.meridian.bench.load.Timeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** A trial in which redis-benchmark sends one request repeatedly. */
 public final class BenchmarkTrial implements Trial {
@@ -35,6 +37,8 @@ public final class BenchmarkTrial implements Trial {
     /** Returns one trial for each generator thread count of the plan. */
     public static List<BenchmarkTrial> candidates(Target target, Request request, Plan plan, boolean isOverTls) {
         return plan.threads().stream()
+                .map(threads -> Math.min(threads, request.connections()))
+                .distinct()
                 .map(threads -> new BenchmarkTrial(target, request, plan, threads, isOverTls))
                 .toList();
     }
@@ -69,6 +73,11 @@ public final class BenchmarkTrial implements Trial {
         try (Subscribers _ = subscribers()) {
             return RedisBenchmark.run(target, shape, requests(time));
         }
+    }
+
+    /** Runs until the condition holds, and returns the progress over time. */
+    public Timeline runUntil(Predicate<Timeline> isDone) throws IOException, InterruptedException {
+        return RedisBenchmark.runUntil(target, shape, isDone);
     }
 
     @Override

@@ -48,6 +48,14 @@ public final class Recorder {
         Result run() throws IOException, InterruptedException;
     }
 
+    /** A measurement that can be repeated. */
+    public interface Measurement<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    /** The result of a measurement, and the CPU usage while it ran. */
+    public record Measured<T>(T result, Usage usage) {}
+
     /** @param progress receives each sample as soon as it is measured */
     public Recorder(Set<FigureKey> wanted, QuietRule quiet, PrintWriter progress) {
         this.wanted = Set.copyOf(wanted);
@@ -136,6 +144,19 @@ public final class Recorder {
         return sample(load, servers, trial, () -> trial.run(time));
     }
 
+    /** Runs a measurement until other processes do not disturb it; throws NoisyMachineException after three tries. */
+    public <T> Measured<T> undisturbed(Collection<Long> servers, Measurement<T> measurement)
+            throws IOException, InterruptedException {
+        for (int tries = 1; ; tries++) {
+            Reading before = Machine.read(servers);
+            T result = measurement.run();
+            Usage usage = before.until(Machine.read(servers));
+            if (accepts(usage, tries)) {
+                return new Measured<>(result, usage);
+            }
+        }
+    }
+
     private static String percentiles(Result result) {
         return Double.isNaN(result.p50Millis())
                 ? ""
@@ -160,7 +181,11 @@ public final class Recorder {
         return false;
     }
 
+    /** Stores a sample, if the plan requires its figure. */
     public void add(FigureKey key, Sample sample) {
+        if (!wants(key)) {
+            return;
+        }
         samples.computeIfAbsent(key, _ -> new ArrayList<>()).add(sample);
         progress.printf(
                 Locale.ROOT,
@@ -191,6 +216,12 @@ public final class Recorder {
         progress.flush();
     }
 
+    /** The number of samples and failures recorded for a figure. */
+    public int attempts(FigureKey key) {
+        Failure failure = failures.get(key);
+        return samples.getOrDefault(key, List.of()).size() + (failure == null ? 0 : failure.times());
+    }
+
     public Map<FigureKey, Figure> figures() {
         Map<FigureKey, Figure> figures = new LinkedHashMap<>();
         samples.forEach((key, measured) -> figures.put(key, new Figure(measured)));
@@ -201,12 +232,13 @@ public final class Recorder {
         return Map.copyOf(failures);
     }
 
-    /** The number of rounds in which every wanted figure was measured. */
+    /** The number of rounds in which every wanted figure was measured; a large load needs only one sample. */
     int completeRounds() {
         return wanted.stream()
+                .filter(key -> !key.load().isLarge() || !samples.containsKey(key))
                 .mapToInt(key -> samples.getOrDefault(key, List.of()).size())
                 .min()
-                .orElse(0);
+                .orElse(Integer.MAX_VALUE);
     }
 
     /** The peak CPU use of other processes during a measurement, in cores. */

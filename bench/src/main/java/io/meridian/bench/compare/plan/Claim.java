@@ -14,23 +14,29 @@ import java.util.stream.Stream;
  * A performance claim: a figure, its reference, a required bound and a goal.
  *
  * @param subject the figure
- * @param reference the figure to divide by; if empty, the bounds are in the subject's own unit
+ * @param reference the figure to compare with, if any
+ * @param isRatio whether the bounds apply to the subject divided by the reference, or else to the subject itself
  * @param isLowerBound whether higher is better, so that the bounds are lower bounds
  * @param required the required bound
  * @param goal the desired bound
  */
 public record Claim(
-        FigureKey subject, Optional<FigureKey> reference, boolean isLowerBound, double required, double goal) {
+        FigureKey subject,
+        Optional<FigureKey> reference,
+        boolean isRatio,
+        boolean isLowerBound,
+        double required,
+        double goal) {
     static Claim atLeast(FigureKey subject, FigureKey reference, double required, double goal) {
-        return new Claim(subject, Optional.of(reference), true, required, goal);
+        return new Claim(subject, Optional.of(reference), true, true, required, goal);
     }
 
     static Claim atMost(FigureKey subject, FigureKey reference, double required, double goal) {
-        return new Claim(subject, Optional.of(reference), false, required, goal);
+        return new Claim(subject, Optional.of(reference), true, false, required, goal);
     }
 
     static Claim within(FigureKey subject, double required, double goal) {
-        return new Claim(subject, Optional.empty(), false, required, goal);
+        return new Claim(subject, Optional.empty(), false, false, required, goal);
     }
 
     /**
@@ -45,17 +51,23 @@ public record Claim(
                 .map(peer -> new Claim(
                         load.of(Peer.MERIDIAN),
                         Optional.of(load.of(peer)),
+                        true,
                         load.unit().isHigherBetter(),
                         required,
                         goal))
                 .toList();
     }
 
-    /** Claims against the single Redis and Valkey servers, and against Valkey with two replicas. */
-    static List<Claim> againstRedisAndReplicas(Load load, double required, double goal) {
-        Claim replicated = atLeast(load.of(Peer.MERIDIAN), load.of(Peer.VALKEY_REPLICATED), required, goal);
-        return Stream.concat(againstRedis(load, required, goal).stream(), Stream.of(replicated))
+    /** Upper bounds in the load's own unit, with the figures of Redis and Valkey shown for comparison. */
+    static List<Claim> withinBesideRedis(Load load, double required, double goal) {
+        return againstRedis(load, required, goal).stream()
+                .map(claim -> new Claim(claim.subject, claim.reference, false, false, required, goal))
                 .toList();
+    }
+
+    /** A claim against Valkey with two replicas. */
+    static Claim againstReplicas(Load load, double required, double goal) {
+        return atLeast(load.of(Peer.MERIDIAN), load.of(Peer.VALKEY_REPLICATED), required, goal);
     }
 
     /** The figures that this claim needs. */
@@ -80,7 +92,7 @@ public record Claim(
         }
     }
 
-    /** Checks a ratio against the bounds, or an absolute figure if there is no reference. */
+    /** Checks a ratio against the bounds, or an absolute figure if they are not ratios. */
     public Verdict verdict(double measured) {
         if (meets(measured, goal)) {
             return Verdict.GOAL;
@@ -95,8 +107,9 @@ public record Claim(
     /** Formats a bound for the table, as a ratio or in the subject's unit. */
     public String bound(double value) {
         String sign = isLowerBound ? "≥ " : "≤ ";
-        return reference
-                .map(_ -> sign + String.format(Locale.ROOT, "%.2f ×", value))
-                .orElseGet(() -> sign + subject.load().unit().text(value));
+        return sign
+                + (isRatio
+                        ? String.format(Locale.ROOT, "%.2f ×", value)
+                        : subject.load().unit().text(value));
     }
 }

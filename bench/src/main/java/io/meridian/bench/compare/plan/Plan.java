@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param rounds the number of measurements of each figure
  * @param time the duration of one measurement
  * @param warmUp the minimum warm-up of each load
+ * @param large the settings of the loads with millions of keys
  * @param threads the load generator thread counts to try on each system
  * @param build the build under test
  * @param earlier an earlier build to compare with, instead of other systems
@@ -37,6 +38,7 @@ public record Plan(
         int rounds,
         Duration time,
         Duration warmUp,
+        LargeLoads large,
         List<Integer> threads,
         Build build,
         Optional<Build> earlier,
@@ -50,6 +52,11 @@ public record Plan(
 
     /** The shortest slice; a load generator barely starts in less time. */
     private static final Duration SLICE_MIN = Duration.ofMillis(500);
+
+    /** The number of rounds in which a load is measured. */
+    public int roundsOf(Load load) {
+        return load.isLarge() ? Math.min(rounds, large.rounds()) : rounds;
+    }
 
     /** The length of one warm-up slice. Data type loads get shorter ones, because their shared code is already warm. */
     public Duration slice(Load load) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rows of the table, each with its performance claims. */
@@ -22,19 +23,32 @@ public enum Row {
     GET_P16(
             "get-p16",
             "GET (`eventual`), 50 connections, pipeline 16",
-            Claim.againstRedis(Load.GET_PIPELINED, 0.6, 1.2)),
+            Claim.againstRedis(Load.GET_PIPELINED, 0.6, 1.3)),
     SET(
             "set",
             "SET, 50 connections",
-            Stream.concat(
-                            Claim.againstRedisAndReplicas(Load.SET, 0.4, 1.0).stream(),
-                            Stream.of(Claim.atLeast(Load.SET.of(MERIDIAN), Load.SET.of(ETCD), 5, 15)))
-                    .toList()),
+            Claim.againstRedis(Load.SET, 0.4, 1.0),
+            Claim.againstReplicas(Load.SET, 0.4, 1.25),
+            Claim.atLeast(Load.SET.of(MERIDIAN), Load.SET.of(ETCD), 5, 15)),
     SET_500("set-500", "SET, 500 connections", Claim.againstRedis(Load.SET_MANY, 0.4, 1.0)),
     SET_P16(
             "set-p16",
             "SET, 50 connections, pipeline 16",
-            Claim.againstRedisAndReplicas(Load.SET_PIPELINED, 0.35, 1.0)),
+            Claim.againstRedis(Load.SET_PIPELINED, 0.35, 1.0),
+            Claim.againstReplicas(Load.SET_PIPELINED, 0.35, 1.6)),
+    SET_1("set-1", "SET, one connection", Claim.againstReplicas(Load.SET_SINGLE, 0.4, 1.0)),
+    SET_SLOW_FSYNC(
+            "set-slow-fsync",
+            "SET, 50 connections, 1 ms added to each fsync",
+            Claim.againstReplicas(Load.SET_SLOW_FSYNC, 0.4, 1.25)),
+    SET_P16_SLOW_FSYNC(
+            "set-p16-slow-fsync",
+            "SET, 50 connections, pipeline 16, 1 ms added to each fsync",
+            Claim.againstReplicas(Load.SET_PIPELINED_SLOW_FSYNC, 0.35, 1.6)),
+    SET_1_SLOW_FSYNC(
+            "set-1-slow-fsync",
+            "SET, one connection, 1 ms added to each fsync",
+            Claim.againstReplicas(Load.SET_SINGLE_SLOW_FSYNC, 0.4, 1.0)),
     MIXED_P16(
             "mixed-p16",
             "alternating SET and GET, 50 connections, pipeline 16",
@@ -74,6 +88,7 @@ public enum Row {
     GET_TLS(
             "get-tls",
             "GET over TLS, 50 connections",
+            Claim.againstRedis(Load.GET_TLS, 0.7, 1.0),
             Claim.atLeast(Load.GET_TLS.of(MERIDIAN), Load.GET.of(MERIDIAN), 0.7, 0.8)),
     REST_TLS(
             "rest-tls",
@@ -87,6 +102,50 @@ public enum Row {
             Claim.within(Load.IDLE_CPU.of(MERIDIAN), 25, 10),
             Claim.within(Load.IDLE_MEMORY.of(MERIDIAN), 1536, 819)),
 
+    TAIL_1M_P99(
+            "tail-1m-p99",
+            "GET p99 at 1,000,000 keys, beside 10,000 writes a second and a snapshot",
+            Claim.withinBesideRedis(Load.TAIL_1M_P99, 25, 10)),
+    TAIL_1M_P999(
+            "tail-1m-p999",
+            "GET p99.9 at 1,000,000 keys, beside 10,000 writes a second and a snapshot",
+            Claim.withinBesideRedis(Load.TAIL_1M_P999, 100, 10)),
+    TAIL_10M_P99(
+            "tail-10m-p99",
+            "GET p99 at 10,000,000 keys, beside 10,000 writes a second and a snapshot",
+            Claim.withinBesideRedis(Load.TAIL_10M_P99, 25, 10)),
+    TAIL_10M_P999(
+            "tail-10m-p999",
+            "GET p99.9 at 10,000,000 keys, beside 10,000 writes a second and a snapshot",
+            Claim.withinBesideRedis(Load.TAIL_10M_P999, 100, 10)),
+    RESIDENT_1M(
+            "resident-1m",
+            "resident memory of a node after the load on 1,000,000 keys",
+            Claim.againstRedis(Load.RESIDENT_1M, 4.0, 2.0)),
+    RESIDENT_10M(
+            "resident-10m",
+            "resident memory of a node after the load on 10,000,000 keys",
+            Claim.againstRedis(Load.RESIDENT_10M, 2.0, 1.2)),
+    COLD_FIRST(
+            "cold-first",
+            "the first 240,000 SETs after a start, against the warm rate",
+            Claim.atLeast(Load.SET_FIRST.of(MERIDIAN), Load.SET_WARM.of(MERIDIAN), 0.3, 0.8)),
+    COLD_TENTH(
+            "cold-tenth",
+            "SET in the tenth second after a start, against the warm rate",
+            Claim.atLeast(Load.SET_TENTH_SECOND.of(MERIDIAN), Load.SET_WARM.of(MERIDIAN), 0.3, 0.8)),
+    HUGE_KEYS(
+            "huge-keys",
+            "GET p99 beside `KEYS` on 10,000,000 keys",
+            Claim.within(Load.HUGE_KEYS.of(MERIDIAN), 100, 20)),
+    HUGE_SUNIONSTORE(
+            "huge-sunionstore",
+            "GET p99 beside `SUNIONSTORE` of 10,000,000 members",
+            Claim.within(Load.HUGE_SUNIONSTORE.of(MERIDIAN), 100, 20)),
+    HUGE_SPOP(
+            "huge-spop",
+            "GET p99 beside `SPOP` of 250,000 from 10,000,000 members",
+            Claim.within(Load.HUGE_SPOP.of(MERIDIAN), 100, 20)),
     INCR(Load.INCR),
     LPUSH(Load.LPUSH),
     RPUSH(Load.RPUSH),
@@ -121,10 +180,37 @@ public enum Row {
     MEMORY_SET(Load.MEMORY_SET),
     MEMORY_STREAM(Load.MEMORY_STREAM);
 
+    private static final String HEADLINE = "headline";
+
     /** The names that select several rows. */
     private static final Map<String, List<Row>> GROUPS = Map.of(
-            "headline",
-            List.of(GET, GET_P16, GET_LINEARIZABLE, SET, SET_P16, SET_ALONE),
+            HEADLINE,
+            List.of(
+                    TAIL_1M_P99,
+                    TAIL_1M_P999,
+                    TAIL_10M_P99,
+                    TAIL_10M_P999,
+                    RESIDENT_1M,
+                    RESIDENT_10M,
+                    GET,
+                    GET_P16,
+                    SET,
+                    SET_P16,
+                    SET_1,
+                    COLD_FIRST,
+                    COLD_TENTH,
+                    GET_TLS,
+                    HUGE_KEYS,
+                    HUGE_SUNIONSTORE,
+                    HUGE_SPOP),
+            "tail",
+            List.copyOf(EnumSet.range(TAIL_1M_P99, RESIDENT_10M)),
+            "cold-start",
+            List.of(COLD_FIRST, COLD_TENTH),
+            "huge",
+            List.copyOf(EnumSet.range(HUGE_KEYS, HUGE_SPOP)),
+            "slow-fsync",
+            List.copyOf(EnumSet.range(SET_SLOW_FSYNC, SET_1_SLOW_FSYNC)),
             "types",
             List.copyOf(EnumSet.range(INCR, JSON_GET)),
             "types-memory",
@@ -140,10 +226,10 @@ public enum Row {
         this(optionName, title, List.of(claims));
     }
 
-    Row(String optionName, String title, List<Claim> claims) {
+    Row(String optionName, String title, List<Claim> claims, Claim... more) {
         this.optionName = optionName;
         this.title = title;
-        this.claims = claims;
+        this.claims = Stream.concat(claims.stream(), Arrays.stream(more)).toList();
     }
 
     /** A row for a data type's command or memory; it is named after the load and has the standard bounds. */
@@ -190,6 +276,19 @@ public enum Row {
                 Arrays.stream(values())
                         .filter(row -> row.optionName.equals(optionName))
                         .toList());
+    }
+
+    /**
+     * The systems that the rows with this name are measured on. The headline omits the unreplicated servers that sync
+     * each write, because it compares three copies with three copies.
+     */
+    public static Set<Peer> peersOf(String optionName) {
+        return named(optionName).stream()
+                .flatMap(Row::keys)
+                .map(FigureKey::peer)
+                .filter(peer ->
+                        !optionName.equals(HEADLINE) || (peer != Peer.REDIS_ALWAYS && peer != Peer.VALKEY_ALWAYS))
+                .collect(Collectors.toSet());
     }
 
     /** All names that {@link #named} accepts. This is a class because picocli instantiates it for the help text. */

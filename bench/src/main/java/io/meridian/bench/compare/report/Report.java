@@ -68,9 +68,12 @@ public final class Report implements ComparisonReport {
                                 : key.peer().title()) + " "
                         + reference.map(figure -> text(key, figure)).orElse("not measured"))
                 .orElse("");
-        String ratio = claim.reference().isEmpty() || checkedValue.isEmpty()
+        String ratio = subject.isEmpty() || reference.isEmpty()
                 ? ""
-                : String.format(Locale.ROOT, "%.2f ×", checkedValue.getAsDouble());
+                : String.format(
+                        Locale.ROOT,
+                        "%.2f ×",
+                        subject.orElseThrow().median() / reference.orElseThrow().median());
         return " | %s | %s | %s | %s | %s | %s |\n"
                 .formatted(
                         subject.map(figure -> text(claim.subject(), figure)).orElse("not measured"),
@@ -89,7 +92,7 @@ public final class Report implements ComparisonReport {
         if (subject == null) {
             return OptionalDouble.empty();
         }
-        if (claim.reference().isEmpty()) {
+        if (!claim.isRatio()) {
             return OptionalDouble.of(subject.median());
         }
         Figure reference = figures.get(claim.reference().orElseThrow());

@@ -8,6 +8,7 @@ import io.meridian.bench.compare.plan.Build;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
+import io.meridian.bench.system.Disk;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,9 +28,11 @@ final class BesideStage implements Stage {
 
     private final Plan plan;
     private final List<Build> builds;
+    private final Disk disk;
     private int starts;
 
-    BesideStage(Plan plan, Build earlier) {
+    BesideStage(Plan plan, Build earlier, Disk disk) {
+        this.disk = disk;
         this.plan = plan;
         this.builds = List.of(plan.build(), earlier);
     }
@@ -46,12 +49,12 @@ final class BesideStage implements Stage {
 
     @Override
     public String name() {
-        return "meridian-beside";
+        return disk.stageName("meridian-beside");
     }
 
     @Override
     public Set<FigureKey> offers() {
-        return RegionTrials.loads().stream()
+        return RegionTrials.loads(disk).stream()
                 .flatMap(load -> builds.stream().map(build -> load.of(build.peer())))
                 .collect(Collectors.toSet());
     }
@@ -63,7 +66,7 @@ final class BesideStage implements Stage {
         try (MeridianRegion first = start(order.getFirst(), folder);
                 MeridianRegion second = start(order.getLast(), folder)) {
             List<Side> sides = List.of(side(order.getFirst(), first, folder), side(order.getLast(), second, folder));
-            for (Load load : RegionTrials.loads()) {
+            for (Load load : RegionTrials.loads(disk)) {
                 if (recorder.wants(load.of(plan.build().peer()))) {
                     measure(recorder, load, sides);
                 }
@@ -76,12 +79,7 @@ final class BesideStage implements Stage {
     }
 
     private MeridianRegion start(Build build, Path folder) throws IOException, InterruptedException {
-        return MeridianRegion.start(
-                build.launcher(),
-                folder.resolve(build.folder("meridian")),
-                plan.javaOpts(),
-                false,
-                plan.needsCertificates());
+        return RegionTrials.startRegion(plan, build, disk, folder.resolve(build.folder("meridian")));
     }
 
     private Side side(Build build, MeridianRegion region, Path folder) throws IOException, InterruptedException {

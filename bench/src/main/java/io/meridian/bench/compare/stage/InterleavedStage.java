@@ -27,10 +27,12 @@ final class InterleavedStage implements Stage {
      */
     static final int PASSES = 7;
 
+    private final String name;
     private final Plan plan;
     private final List<LoadStage> systems;
 
-    InterleavedStage(Plan plan, List<LoadStage> systems) {
+    InterleavedStage(String name, Plan plan, List<LoadStage> systems) {
+        this.name = name;
         this.plan = plan;
         this.systems = List.copyOf(systems);
     }
@@ -40,7 +42,7 @@ final class InterleavedStage implements Stage {
 
     @Override
     public String name() {
-        return "in-turns";
+        return name;
     }
 
     @Override
@@ -55,9 +57,14 @@ final class InterleavedStage implements Stage {
             List<Turn> turns = new ArrayList<>();
             for (LoadStage system : systems) {
                 List<FigureKey> wanted = system.wantedBy(recorder);
-                if (!wanted.isEmpty()) {
+                if (wanted.isEmpty()) {
+                    continue;
+                }
+                try {
                     started.add(system.start(folder.resolve(system.name())));
                     turns.addAll(warmUp(recorder, started.getLast(), wanted));
+                } catch (IOException | IllegalStateException e) {
+                    wanted.forEach(key -> recorder.fail(key, e));
                 }
             }
             // Figures that are compared with each other get adjacent turns.

@@ -7,6 +7,7 @@ import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
+import io.meridian.bench.system.Disk;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,24 +18,26 @@ import java.util.stream.Collectors;
 /** One Meridian region under the same loads as Redis and etcd. */
 final class MeridianStage extends LoadStage {
 
-    MeridianStage(Plan plan) {
+    private final Disk disk;
+
+    MeridianStage(Plan plan, Disk disk) {
         super(plan);
+        this.disk = disk;
     }
 
     @Override
     public String name() {
-        return "meridian";
+        return disk.stageName("meridian");
     }
 
     @Override
     public Set<FigureKey> offers() {
-        return RegionTrials.loads().stream().map(load -> load.of(MERIDIAN)).collect(Collectors.toSet());
+        return RegionTrials.loads(disk).stream().map(load -> load.of(MERIDIAN)).collect(Collectors.toSet());
     }
 
     @Override
     Running start(Path folder) throws IOException, InterruptedException {
-        MeridianRegion region =
-                MeridianRegion.start(plan.build().launcher(), folder, plan.javaOpts(), false, plan.needsCertificates());
+        MeridianRegion region = RegionTrials.startRegion(plan, plan.build(), disk, folder);
         try {
             return new Region(
                     region,

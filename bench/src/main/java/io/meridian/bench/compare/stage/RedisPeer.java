@@ -7,6 +7,7 @@ import io.meridian.bench.system.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A configuration of Redis or Valkey: its fsync policy and its number of replicas.
@@ -35,7 +36,8 @@ public record RedisPeer(Peer peer, String program, String appendFsync, int repli
         return RedisServer.start(program, DEFAULTS, appendFsync, folder);
     }
 
-    RedisReplicaSet startWithReplicas(Path folder, List<String> choice) throws IOException, InterruptedException {
-        return RedisReplicaSet.start(program, choice, appendFsync, replicas, folder);
+    RedisReplicaSet startWithReplicas(Path folder, List<String> choice, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        return RedisReplicaSet.start(program, choice, appendFsync, replicas, environment, folder);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.compare.stage;
 
+import io.meridian.bench.client.Target;
 import io.meridian.bench.compare.measure.BenchmarkTrial;
 import io.meridian.bench.compare.measure.Fastest;
 import io.meridian.bench.compare.measure.Trial;
@@ -11,15 +12,19 @@ import io.meridian.bench.compare.workload.Request;
 import io.meridian.bench.compare.workload.Workload;
 import io.meridian.bench.load.RespLoad;
 import io.meridian.bench.load.Result;
+import io.meridian.bench.system.Disk;
 import io.meridian.bench.system.RedisReplicaSet;
+import io.meridian.bench.system.RedisTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Redis or Valkey under the redis-benchmark loads.
@@ -35,9 +40,11 @@ final class RedisStage extends LoadStage {
             .toList();
 
     private final RedisPeer redis;
+    private final Disk disk;
 
-    RedisStage(Plan plan, RedisPeer redis) {
+    RedisStage(Plan plan, RedisPeer redis, Disk disk) {
         super(plan);
+        this.disk = disk;
         this.redis = redis;
     }
 
@@ -86,45 +93,67 @@ final class RedisStage extends LoadStage {
 
     @Override
     public String name() {
-        return redis.folder(redis.appendFsync() + (redis.replicas() == 0 ? "" : "-replicated"));
+        return disk.stageName(redis.folder(redis.appendFsync() + (redis.replicas() == 0 ? "" : "-replicated")));
     }
 
     @Override
     public Set<FigureKey> offers() {
-        return LOADS.stream().map(load -> load.of(redis.peer())).collect(Collectors.toSet());
+        return LOADS.stream()
+                .filter(load -> load.disk() == disk)
+                .map(load -> load.of(redis.peer()))
+                .collect(Collectors.toSet());
     }
 
     @Override
     Running start(Path folder) throws IOException, InterruptedException {
-        List<RedisReplicaSet> servers = new ArrayList<>();
+        Map<String, String> environment = disk.prepare(folder);
+        Servers running = new Servers(new ArrayList<>(), plan);
         try {
             for (List<String> choice : redis.options()) {
-                RedisReplicaSet server = redis.startWithReplicas(folder.resolve("server-" + servers.size()), choice);
-                servers.add(server);
-                RespLoad.fill(server.target(), Workload.CLIENTS, Workload.KEYS, Workload.VALUE_BYTES);
-                server.pause();
+                Server server = start(folder.resolve("server-" + running.servers.size()), choice, environment);
+                running.servers.add(server);
+                disk.verify(folder, server.target, server.processes.pids());
+                RespLoad.fill(server.target, Workload.CLIENTS, Workload.KEYS, Workload.VALUE_BYTES);
+                server.processes.pause();
             }
-            return new Servers(servers, redis.options(), plan);
+            return running;
         } catch (IOException | InterruptedException | RuntimeException e) {
-            servers.forEach(RedisReplicaSet::close);
+            running.close();
             throw e;
         }
     }
 
-    private record Servers(List<RedisReplicaSet> servers, List<List<String>> options, Plan plan) implements Running {
+    private Server start(Path folder, List<String> choice, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        if (!plan.wanted().contains(Load.GET_TLS.of(redis.peer()))) {
+            RedisReplicaSet processes = redis.startWithReplicas(folder, choice, environment);
+            return new Server(processes, processes.target(), choice);
+        }
+        RedisTls tls = RedisTls.create(folder);
+        List<String> options =
+                Stream.concat(choice.stream(), tls.options().stream()).toList();
+        RedisReplicaSet processes = redis.startWithReplicas(folder, options, environment);
+        return new Server(processes, processes.target().withTlsPort(tls.port()), choice);
+    }
+
+    /** A primary and its replicas, started with one of the alternative option lists. */
+    private record Server(RedisReplicaSet processes, Target target, List<String> options) {}
+
+    private record Servers(List<Server> servers, Plan plan) implements Running {
         @Override
         public List<Long> pids() {
-            return servers.stream().flatMap(server -> server.pids().stream()).toList();
+            return servers.stream()
+                    .flatMap(server -> server.processes.pids().stream())
+                    .toList();
         }
 
         @Override
         public Trial of(Load load) {
             Request request = load.redisRequest().orElseThrow();
             List<Trial> candidates = new ArrayList<>();
-            for (int i = 0; i < servers.size(); i++) {
-                RedisReplicaSet server = servers.get(i);
-                for (Trial trial : BenchmarkTrial.candidates(server.target(), request, plan, false)) {
-                    candidates.add(new PausingTrial(server, options.get(i), trial));
+            for (Server server : servers) {
+                for (Trial trial : BenchmarkTrial.candidates(server.target, request, plan, load.isOverTls())) {
+                    candidates.add(new PausingTrial(server.processes, server.options, trial));
                 }
             }
             return new Fastest(candidates);
@@ -132,7 +161,7 @@ final class RedisStage extends LoadStage {
 
         @Override
         public void close() {
-            servers.forEach(RedisReplicaSet::close);
+            servers.forEach(server -> server.processes.close());
         }
     }
 }

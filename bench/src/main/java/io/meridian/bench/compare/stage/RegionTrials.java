@@ -8,9 +8,9 @@ import io.meridian.bench.compare.measure.Fastest;
 import io.meridian.bench.compare.measure.LabelledTrial;
 import io.meridian.bench.compare.measure.Recorder;
 import io.meridian.bench.compare.measure.Trial;
+import io.meridian.bench.compare.plan.Build;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.Load;
-import io.meridian.bench.compare.workload.Request;
 import io.meridian.bench.compare.workload.Workload;
 import io.meridian.bench.load.BlockedPop;
 import io.meridian.bench.load.Payloads;
@@ -21,15 +21,14 @@ import io.meridian.bench.load.Result;
 import io.meridian.bench.load.SequentialWriter;
 import io.meridian.bench.load.StopCondition;
 import io.meridian.bench.load.Wrk;
+import io.meridian.bench.system.Disk;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Creates the trials for one Meridian region; all load goes to the leader's node. */
 final class RegionTrials {
@@ -67,8 +66,8 @@ final class RegionTrials {
             load.request()
                     .ifPresent(request -> factories.put(
                             load,
-                            (leader, _, plan) -> new Fastest(
-                                    BenchmarkTrial.candidates(request.at(leader.target()), request, plan, false))));
+                            (leader, _, plan) -> new Fastest(BenchmarkTrial.candidates(
+                                    request.at(leader.target()), request, plan, load.isOverTls()))));
         }
         factories.put(Load.SET_PIPELINED_OWN, (leader, _, _) -> pipeline(leader, List.of(Verb.SET)));
         factories.put(Load.MIXED_PIPELINED, (leader, _, _) -> pipeline(leader, List.of(Verb.SET, Verb.GET)));
@@ -80,16 +79,30 @@ final class RegionTrials {
         factories.put(Load.GRAPHQL, rest(Wrk.Form.GRAPHQL));
         factories.put(Load.GRAPHQL_LITERALS, rest(Wrk.Form.GRAPHQL_LITERALS));
         factories.put(Load.REST_GET_TLS, rest(Wrk.Form.TLS));
-        Request get = Load.GET.request().orElseThrow();
-        factories.put(
-                Load.GET_TLS,
-                (leader, _, plan) -> new Fastest(BenchmarkTrial.candidates(get.at(leader.target()), get, plan, true)));
         return factories;
     }
 
-    /** All loads that run on a region. */
-    static Set<Load> loads() {
-        return Collections.unmodifiableSet(FACTORIES.keySet());
+    /** All loads that run on a region with this disk, in order. */
+    static List<Load> loads(Disk disk) {
+        return FACTORIES.keySet().stream().filter(load -> load.disk() == disk).toList();
+    }
+
+    /** Starts a region for the plan's loads on this disk; leaves no process running on failure. */
+    static MeridianRegion startRegion(Plan plan, Build build, Disk disk, Path folder)
+            throws IOException, InterruptedException {
+        MeridianRegion region = MeridianRegion.start(
+                build.launcher(),
+                folder,
+                plan.javaOpts(),
+                disk.prepare(folder),
+                disk == Disk.ACTUAL && plan.needsCertificates());
+        try {
+            disk.verify(folder, region.leader().target(), region.pids());
+            return region;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            region.close();
+            throw e;
+        }
     }
 
     /** Returns the trial for a load. Before the first data type load, warms up the code that those loads share. */

@@ -3,6 +3,7 @@ package io.meridian.bench.compare.workload;
 
 import io.meridian.bench.load.Payloads;
 import io.meridian.bench.load.Result;
+import io.meridian.bench.system.Disk;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,10 @@ public enum Load {
     SET("SET or put, 50 clients", Requests.SET),
     SET_MANY("SET, 500 connections", Requests.SET.withConnections(500)),
     SET_PIPELINED("SET, pipeline 16", Requests.SET.pipelined()),
+    SET_SINGLE("SET, 1 connection", Requests.SET.withConnections(1)),
+    SET_SLOW_FSYNC("SET, 50 connections, slow fsync", Requests.SET),
+    SET_PIPELINED_SLOW_FSYNC("SET, pipeline 16, slow fsync", Requests.SET.pipelined()),
+    SET_SINGLE_SLOW_FSYNC("SET, 1 connection, slow fsync", Requests.SET.withConnections(1)),
     SET_PIPELINED_OWN("SET, pipeline 16, own generator", Unit.PER_SECOND),
     MIXED_PIPELINED("alternating SET and GET, pipeline 16, own generator", Unit.PER_SECOND),
     SET_ALONE("SET or put, one at a time, p50", Unit.MILLIS),
@@ -23,7 +28,7 @@ public enum Load {
     REST_GET_TEN("GET in a REST pipeline of 10, 50 connections", Unit.PER_SECOND),
     GRAPHQL("field in a GraphQL query of 10, keys as variables, 50 connections", Unit.PER_SECOND),
     GRAPHQL_LITERALS("field in a GraphQL query of 10, keys as literals, 50 connections", Unit.PER_SECOND),
-    GET_TLS("GET over TLS, 50 connections", Unit.PER_SECOND),
+    GET_TLS("GET over TLS, 50 connections", Requests.GET),
     REST_GET_TLS("REST GET over TLS, 50 connections", Unit.PER_SECOND),
     VISIBLE("delay until a learner shows a single write, p99", Unit.MILLIS),
     MEMORY("memory of 1,000,000 keys", Unit.MEBIBYTES),
@@ -31,6 +36,18 @@ public enum Load {
     IDLE_CPU("nine idle nodes, CPU", Unit.CORE_PERCENT),
     IDLE_MEMORY("nine idle nodes, memory", Unit.MEBIBYTES),
 
+    SET_FIRST("the first 240,000 SETs after a start", Unit.PER_SECOND),
+    SET_TENTH_SECOND("SET in the tenth second after a start", Unit.PER_SECOND),
+    SET_WARM("SET after warm-up", Unit.PER_SECOND),
+    TAIL_1M_P99("GET beside writes, 1,000,000 keys, p99", Unit.MILLIS),
+    TAIL_1M_P999("GET beside writes, 1,000,000 keys, p99.9", Unit.MILLIS),
+    RESIDENT_1M("resident memory, 1,000,000 keys", Unit.MEBIBYTES),
+    TAIL_10M_P99("GET beside writes, 10,000,000 keys, p99", Unit.MILLIS),
+    TAIL_10M_P999("GET beside writes, 10,000,000 keys, p99.9", Unit.MILLIS),
+    RESIDENT_10M("resident memory, 10,000,000 keys", Unit.MEBIBYTES),
+    HUGE_KEYS("GET beside KEYS, p99", Unit.MILLIS),
+    HUGE_SUNIONSTORE("GET beside SUNIONSTORE, p99", Unit.MILLIS),
+    HUGE_SPOP("GET beside SPOP, p99", Unit.MILLIS),
     INCR(TypeRequests.incr()),
     LPUSH(TypeRequests.push("LPUSH")),
     RPUSH(TypeRequests.push("RPUSH")),
@@ -112,6 +129,24 @@ public enum Load {
     /** Whether this is one of the data type loads, which differ only in their command. */
     public boolean isDataTypeCommand() {
         return compareTo(INCR) >= 0 && compareTo(JSON_GET) <= 0;
+    }
+
+    /** Whether this load needs millions of keys or elements, and therefore has its own number of rounds. */
+    public boolean isLarge() {
+        return compareTo(TAIL_1M_P99) >= 0 && compareTo(HUGE_SPOP) <= 0;
+    }
+
+    /** Whether this is one of the rates that compare a new cluster with a warm one. */
+    public boolean isOfColdStart() {
+        return this == SET_FIRST || this == SET_TENTH_SECOND || this == SET_WARM;
+    }
+
+    /** The disk of the servers under this load. */
+    public Disk disk() {
+        return switch (this) {
+            case SET_SLOW_FSYNC, SET_PIPELINED_SLOW_FSYNC, SET_SINGLE_SLOW_FSYNC -> Disk.SLOW_FSYNC;
+            default -> Disk.ACTUAL;
+        };
     }
 
     /** Whether wrk generates this load, over HTTP. */

@@ -46,6 +46,7 @@ public class PlanTest {
                 1,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1),
+                new LargeLoads(LargeLoads.KEYS_MIN, 1, Duration.ofSeconds(1)),
                 List.of(1, 2),
                 new Build(Peer.MERIDIAN, launcher),
                 earlier,
@@ -78,13 +79,15 @@ public class PlanTest {
     }
 
     @Test
-    void theHeadlineComparesSetAndPipelinedSetWithReplicatedValkey() {
+    void theHeadlineComparesWritesWithReplicatedValkeyOnly() {
         Set<FigureKey> wanted = plan(Row.named("headline"), "valkey").wanted();
 
         assertThat(wanted)
                 .filteredOn(key -> key.peer() == Peer.VALKEY_REPLICATED)
                 .extracting(FigureKey::load)
-                .containsExactly(Load.SET, Load.SET_PIPELINED);
+                .containsExactly(Load.SET, Load.SET_PIPELINED, Load.SET_SINGLE);
+        assertThat(Row.peersOf("headline")).doesNotContain(Peer.VALKEY_ALWAYS, Peer.REDIS_ALWAYS);
+        assertThat(Row.peersOf("set")).contains(Peer.VALKEY_ALWAYS, Peer.REDIS_ALWAYS);
         assertThat(wanted)
                 .extracting(FigureKey::peer)
                 .doesNotContain(Peer.ETCD, Peer.REDIS_ALWAYS, Peer.REDIS_EVERYSEC);

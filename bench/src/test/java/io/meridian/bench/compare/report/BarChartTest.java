@@ -23,7 +23,7 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
 class BarChartTest {
-    private static final Plan PLAN = PlanTest.plan(Row.named("headline"));
+    private static final Plan PLAN = PlanTest.plan(List.of(Row.GET, Row.SET, Row.SET_ALONE));
 
     @Test
     void barsAreProportionalWithinEachRowAndShowSettingsAndRatios() throws Exception {

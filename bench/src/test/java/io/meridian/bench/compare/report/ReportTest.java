@@ -122,4 +122,15 @@ class ReportTest {
                 .contains("| 100.0 k/s (2 client threads) | Valkey everysec 80.0 k/s (1 client thread) | 1.25 × |")
                 .doesNotContain("Redis");
     }
+
+    @Test
+    void anAbsoluteBoundShowsThePeerWithoutDependingOnIt() {
+        figures.put(Load.TAIL_10M_P999.of(Peer.MERIDIAN), FigureTest.of(12));
+        figures.put(Load.TAIL_10M_P999.of(Peer.VALKEY_EVERYSEC), FigureTest.of(3));
+
+        Report report = new Report(PlanTest.plan(List.of(Row.TAIL_10M_P999), "valkey"), figures, Map.of());
+
+        assertThat(report.markdown(""))
+                .contains("| 12.00 ms | Valkey everysec 3.00 ms | 4.00 × | ≤ 100.00 ms | ≤ 10.00 ms | held |");
+    }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.bench.compare.measure.Recorder;
+import io.meridian.bench.compare.measure.Sample;
 import io.meridian.bench.compare.plan.Build;
+import io.meridian.bench.compare.plan.LargeLoads;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.plan.PlanTest;
 import io.meridian.bench.compare.plan.Row;
@@ -15,6 +17,7 @@ import io.meridian.bench.compare.workload.Peer;
 import io.meridian.bench.machine.NoisyMachineException;
 import io.meridian.bench.machine.QuietRule;
 import io.meridian.bench.machine.Usage;
+import io.meridian.bench.system.Disk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,7 +26,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,13 +80,71 @@ class ComparisonTest {
         assertThat(folder.resolve("failing-1/data")).exists();
     }
 
+    /** A stage that measures the first of its figures, and fails if it has others. */
+    private record MeasuringOne(List<FigureKey> keys) implements Stage {
+        @Override
+        public String name() {
+            return "measuring";
+        }
+
+        @Override
+        public Set<FigureKey> offers() {
+            return Set.copyOf(keys);
+        }
+
+        @Override
+        public void run(Recorder recorder, Path folder) {
+            recorder.add(keys.getFirst(), new Sample(1, OptionalDouble.empty(), Optional.empty(), ""));
+            if (keys.size() > 1) {
+                throw new NumberFormatException("an unexpected reply");
+            }
+        }
+    }
+
+    @Test
+    void aFailureAffectsOnlyTheFiguresThatWereNotMeasured() throws Exception {
+        FigureKey before = Load.GET.of(Peer.MERIDIAN);
+        FigureKey failed = Load.GET_PIPELINED.of(Peer.MERIDIAN);
+        FigureKey after = Load.GET.of(Peer.VALKEY_EVERYSEC);
+
+        Recorder recorder = comparison(
+                        1, false, new MeasuringOne(List.of(before, failed)), new MeasuringOne(List.of(after)))
+                .run();
+
+        assertThat(recorder.figures()).containsOnlyKeys(before, after);
+        assertThat(recorder.failures()).containsOnlyKeys(failed);
+    }
+
+    @Test
+    void aLargeLoadRunsInFewerRoundsWithoutInvalidatingTheTable() throws Exception {
+        Stage[] stages = Stream.of(
+                        Load.HUGE_KEYS.of(Peer.MERIDIAN),
+                        Load.GET.of(Peer.MERIDIAN),
+                        Load.GET.of(Peer.VALKEY_EVERYSEC),
+                        Load.GET_PIPELINED.of(Peer.MERIDIAN),
+                        Load.GET_PIPELINED.of(Peer.VALKEY_EVERYSEC))
+                .map(key -> new MeasuringOne(List.of(key)))
+                .toArray(Stage[]::new);
+
+        Recorder recorder = comparison(3, false, stages).run();
+
+        assertThat(recorder.attempts(Load.HUGE_KEYS.of(Peer.MERIDIAN))).isEqualTo(1);
+        assertThat(recorder.attempts(Load.GET.of(Peer.MERIDIAN))).isEqualTo(3);
+        assertThat(recorder.validity(3)).isEmpty();
+    }
+
     private Comparison comparison(RuntimeException failure, boolean keepsData) {
+        return comparison(1, keepsData, new Failing(failure));
+    }
+
+    private Comparison comparison(int rounds, boolean keepsData, Stage... stages) {
         Plan plan = new Plan(
-                List.of(Row.GET),
-                Set.of(Peer.values()),
-                1,
+                List.of(Row.GET, Row.GET_P16, Row.HUGE_KEYS),
+                Set.of(Peer.MERIDIAN, Peer.VALKEY_EVERYSEC),
+                rounds,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1),
+                new LargeLoads(LargeLoads.KEYS_MIN, 1, Duration.ofSeconds(1)),
                 List.of(1),
                 new Build(Peer.MERIDIAN, Path.of("bin/meridian")),
                 Optional.empty(),
@@ -90,7 +153,7 @@ class ComparisonTest {
                 keepsData,
                 "",
                 new QuietRule(0.1, Duration.ZERO, true));
-        return new Comparison(plan, new PrintWriter(new StringWriter()), List.of(new Failing(failure)));
+        return new Comparison(plan, new PrintWriter(new StringWriter()), List.of(stages));
     }
 
     @Test
@@ -112,7 +175,7 @@ class ComparisonTest {
         Plan plan = PlanTest.plan(List.of(Row.SET));
 
         assertThat(RedisPeer.ALL)
-                .extracting(redis -> new RedisStage(plan, redis).name())
+                .extracting(redis -> new RedisStage(plan, redis, Disk.ACTUAL).name())
                 .doesNotHaveDuplicates();
     }
 }

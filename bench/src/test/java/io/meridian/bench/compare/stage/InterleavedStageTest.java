@@ -3,7 +3,6 @@ package io.meridian.bench.compare.stage;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.bench.compare.measure.Figure;
 import io.meridian.bench.compare.measure.Recorder;
@@ -98,7 +97,7 @@ class InterleavedStageTest {
     void theRatioIsStableWhileTheMachineSlowsDown() throws Exception {
         Slowing unwanted = new Slowing(Load.SET.of(Peer.ETCD), 0);
 
-        new InterleavedStage(PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, 1), unwanted))
+        new InterleavedStage("in-turns", PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, 1), unwanted))
                 .run(recorder, Path.of("data"));
 
         Figure ours = requireNonNull(recorder.figures().get(OURS));
@@ -111,9 +110,9 @@ class InterleavedStageTest {
 
     @Test
     void aFailedLoadInvalidatesItsRoundButKeepsOtherFigures() throws Exception {
-        new InterleavedStage(PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, 1)))
+        new InterleavedStage("in-turns", PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, 1)))
                 .run(recorder, Path.of("data"));
-        new InterleavedStage(PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, -1)))
+        new InterleavedStage("in-turns", PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, -1)))
                 .run(recorder, Path.of("data"));
 
         assertThat(recorder.failures()).containsOnlyKeys(THEIRS);
@@ -122,11 +121,14 @@ class InterleavedStageTest {
     }
 
     @Test
-    void aFailedStartStopsTheOtherSystems() {
-        InterleavedStage stage = new InterleavedStage(PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, 0)));
+    void aFailedStartKeepsTheFiguresOfOtherSystems() throws Exception {
+        InterleavedStage stage =
+                new InterleavedStage("in-turns", PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, 0)));
 
-        assertThatThrownBy(() -> stage.run(recorder, Path.of("data"))).hasMessage("no start");
+        stage.run(recorder, Path.of("data"));
 
+        assertThat(recorder.figures()).containsOnlyKeys(OURS);
+        assertThat(recorder.failures()).containsOnlyKeys(THEIRS);
         assertThat(running).isEmpty();
     }
 }
