@@ -42,7 +42,7 @@ final class ArchitectureTest {
 
             engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
             engine.topic.model engine.topic.capture engine.database engine.placement engine.queue.model engine.usage
-            engine.script engine.keyspace engine.option engine.command
+            engine.script engine.packed engine.keyspace engine.option engine.command
             engine.topic engine.topic.redis
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
@@ -108,7 +108,7 @@ final class ArchitectureTest {
             management.kafka management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
-            server.admin server.info server.node server.edge server.cli server.demo server
+            server.admin server.info server.node server.heap server.edge server.cli server.demo server
             """;
 
     private static final List<String> PACKAGES = Pattern.compile("\\s+")
@@ -405,6 +405,7 @@ final class ArchitectureTest {
                         "io.meridian.engine.database..",
                         "io.meridian.engine.placement..",
                         "io.meridian.engine.script..",
+                        "io.meridian.engine.packed..",
                         "io.meridian.engine.keyspace..",
                         "io.meridian.engine.option..",
                         "io.meridian.engine.collection..",
@@ -428,6 +429,7 @@ final class ArchitectureTest {
                         "io.meridian.engine.database..",
                         "io.meridian.engine.placement..",
                         "io.meridian.engine.script..",
+                        "io.meridian.engine.packed..",
                         "io.meridian.engine.keyspace..",
                         "io.meridian.engine.option..",
                         "io.meridian.engine.collection..",

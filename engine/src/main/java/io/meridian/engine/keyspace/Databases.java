@@ -115,14 +115,7 @@ public final class Databases {
         set(
                 owner,
                 loaded.number(),
-                new NumberedKeys(
-                        loaded.keys(),
-                        loaded.expiries(),
-                        loaded.fieldExpiries(),
-                        loaded.index(),
-                        common,
-                        owner,
-                        loaded.bytes()));
+                new NumberedKeys(loaded.keys(), loaded.fieldExpiries(), loaded.index(), common, owner, loaded.bytes()));
     }
 
     /** Removes a numbered database's table without uncounting its keys. A running snapshot takes it over. */
@@ -169,7 +162,7 @@ public final class Databases {
     }
 
     /** Starts a point-in-time snapshot of the databases whose ids match; no other snapshot may be running. */
-    KeysSnapshot beginSnapshot(IntPredicate isWanted) {
+    KeysSnapshot beginSnapshot(IntPredicate isWanted, long version) {
         List<SnapshotPart> parts = new ArrayList<>();
         List<SleepingKeys> sleepers = new ArrayList<>();
         KeysSnapshot.RetainedBytes kept = new KeysSnapshot.RetainedBytes();
@@ -184,7 +177,7 @@ public final class Databases {
             for (int number = 0; number < GroupKeys.TABLES; number++) {
                 NumberedKeys keys = database.numbered[number];
                 if (keys != null && keys.table.size() > 0) {
-                    keys.part = new SnapshotPart(id, number, keys, kept);
+                    keys.part = new SnapshotPart(id, number, keys, version, kept);
                     parts.add(keys.part);
                 }
             }

@@ -1,25 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.packed.Slabs;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The slots that have an expiry, sorted by (expiry, key): a sorted array of sorted chunks.
  *
  * <p>Each index has its own function for a slot's expiry, whose result must not change while the slot is indexed.
+ * Methods take a slot together with its address in the slabs, if it has one.
  */
 final class ExpiryIndex {
+    private static final int CHUNK_MIN = 8;
     private static final int CHUNK_MAX = 256;
 
     /** The fill level of bulk-loaded chunks, which leaves space for inserts. */
     private static final int CHUNK_FILL = CHUNK_MAX * 3 / 4;
 
     private final ToLongFunction<Object> expiryOf;
-    private Chunk[] chunks = {new Chunk()};
+    private final Slabs slabs;
+    private Chunk[] chunks;
     // The first expiry of each chunk, so that the search for a chunk reads one array instead of two objects per step.
     private long[] firstExpiries = new long[1];
     private int chunkCount = 1;
@@ -28,109 +38,118 @@ final class ExpiryIndex {
     private long sumHigh;
     private long sumLow;
 
-    /** Sorted slots with their expiries in a parallel array. */
-    static final class Run {
-        private final long[] expiries;
-        private final Object[] slots;
+    /** Sorted slots with their expiries in a parallel array, so that a search reads few keys. */
+    static class Run extends SlotArray {
+        long[] expiries;
 
-        private Run(long[] expiries, Object[] slots) {
-            this.expiries = expiries;
-            this.slots = slots;
+        private Run(Slabs slabs, int length) {
+            super(slabs, length);
+            this.expiries = new long[length];
         }
 
-        boolean isEmpty() {
-            return slots.length == 0;
+        /**
+         * Creates a run from some of these slots.
+         *
+         * @param order from {@link #orderOf}
+         * @param addressOf the address of the slot at a position
+         */
+        static Run of(
+                ToLongFunction<Object> expiryOf, Slabs slabs, int[] order, IntUnaryOperator addressOf, Object[] slots) {
+            Run run = new Run(slabs, order.length);
+            for (int i = 0; i < order.length; i++) {
+                run.expiries[i] = expiryOf.applyAsLong(slots[order[i]]);
+                run.set(i, addressOf.applyAsInt(order[i]), slots[order[i]]);
+            }
+            return run;
         }
 
-        /** Sorts the slots that have an expiry, and drops the others. */
-        static Run of(Object[] slots, ToLongFunction<Object> expiryOf) {
-            Object[] sorted = Arrays.stream(slots)
-                    .filter(slot -> expiryOf.applyAsLong(slot) != KeyspaceView.NEVER)
-                    .toArray();
-            Arrays.sort(
-                    sorted,
-                    (left, right) -> compare(expiryOf.applyAsLong(left), left, expiryOf.applyAsLong(right), right));
-            return new Run(Arrays.stream(sorted).mapToLong(expiryOf).toArray(), sorted);
-        }
-
-        Run mergedWith(Run other) {
-            int length = slots.length + other.slots.length;
-            Run merged = new Run(new long[length], new Object[length]);
+        private Run mergedWith(Run other) {
+            Run merged = new Run(slabs, length() + other.length());
             int left = 0;
             int right = 0;
-            for (int i = 0; i < length; i++) {
-                boolean takesLeft = right == other.slots.length
-                        || (left < slots.length
-                                && compare(expiries[left], slots[left], other.expiries[right], other.slots[right]) < 0);
+            for (int i = 0; i < merged.length(); i++) {
+                boolean takesLeft = right == other.length() || (left < length() && isBefore(left, other, right));
                 Run from = takesLeft ? this : other;
                 int at = takesLeft ? left++ : right++;
                 merged.expiries[i] = from.expiries[at];
-                merged.slots[i] = from.slots[at];
+                merged.set(i, from.addressAt(at), from.objectAt(at));
             }
             return merged;
         }
-    }
 
-    /** Sorted slots with their expiries in a parallel array, so that a search dereferences few slots. */
-    private static final class Chunk {
-        long[] expiries = new long[8];
-
-        @Nullable
-        Object[] slots = new @Nullable Object[8];
-
-        int count;
-
-        Object slot(int position) {
-            return java.util.Objects.requireNonNull(slots[position]);
+        private boolean isBefore(int position, Run other, int otherPosition) {
+            long expiry = other.expiries[otherPosition];
+            return expiries[position] == expiry
+                    ? compareAt(position, expiry, other.peekKeyAt(otherPosition)) < 0
+                    : expiries[position] < expiry;
         }
 
-        void insert(int position, long expiry, Object slot) {
-            if (count == slots.length) {
+        final int compareAt(int position, long expiry, Bytes key) {
+            int order = Long.compare(expiries[position], expiry);
+            return order != 0 ? order : peekKeyAt(position).compareTo(key);
+        }
+
+        final void copy(int from, Run target, int to, int count) {
+            System.arraycopy(expiries, from, target.expiries, to, count);
+            copySlots(from, target, to, count);
+        }
+    }
+
+    /** A run with free positions at its end. */
+    private static final class Chunk extends Run {
+        int count;
+
+        Chunk(Slabs slabs, int length) {
+            super(slabs, length);
+        }
+
+        void insert(int position, long expiry, int address, Object slot) {
+            if (count == length()) {
                 resize(Math.min(CHUNK_MAX, count * 2));
             }
-            System.arraycopy(expiries, position, expiries, position + 1, count - position);
-            System.arraycopy(slots, position, slots, position + 1, count - position);
+            copy(position, this, position + 1, count - position);
             expiries[position] = expiry;
-            slots[position] = slot;
+            set(position, address, slot);
             count++;
         }
 
         void remove(int position) {
-            System.arraycopy(expiries, position + 1, expiries, position, count - position - 1);
-            System.arraycopy(slots, position + 1, slots, position, count - position - 1);
-            slots[--count] = null;
-            if (slots.length > 8 && count < slots.length * 5 / 8) {
-                resize(Math.max(8, count + count / 8));
+            copy(position + 1, this, position, count - position - 1);
+            count--;
+            clear(count, count + 1);
+            if (length() > CHUNK_MIN && count < length() * 5 / 8) {
+                resize(Math.max(CHUNK_MIN, count + count / 8));
             }
         }
 
         private void resize(int length) {
             expiries = Arrays.copyOf(expiries, length);
-            slots = Arrays.copyOf(slots, length);
+            setLength(length);
         }
 
         /** Moves the slots from a position onward to the end of another chunk. */
         void moveTo(Chunk target, int from) {
             int moved = count - from;
-            if (target.slots.length < target.count + moved) {
+            if (target.length() < target.count + moved) {
                 target.resize(Math.min(CHUNK_MAX, (target.count + moved) * 5 / 4));
             }
-            System.arraycopy(expiries, from, target.expiries, target.count, moved);
-            System.arraycopy(slots, from, target.slots, target.count, moved);
-            Arrays.fill(slots, from, count, null);
+            copy(from, target, target.count, moved);
+            clear(from, count);
             target.count += moved;
             count = from;
         }
     }
 
     /** Creates an empty index; {@link KeyspaceView#NEVER} means no expiry. */
-    ExpiryIndex(ToLongFunction<Object> expiryOf) {
+    ExpiryIndex(ToLongFunction<Object> expiryOf, Slabs slabs) {
         this.expiryOf = expiryOf;
+        this.slabs = slabs;
+        this.chunks = new Chunk[] {new Chunk(slabs, CHUNK_MIN)};
     }
 
-    /** Builds an index by merging these runs, which are released as they are merged. */
-    ExpiryIndex(ToLongFunction<Object> expiryOf, Queue<Run> runs) {
-        this(expiryOf);
+    /** Builds an index by merging these runs, which are released as they are merged. None may be empty. */
+    ExpiryIndex(ToLongFunction<Object> expiryOf, Slabs slabs, Queue<Run> runs) {
+        this(expiryOf, slabs);
         while (runs.size() > 1) {
             runs.add(runs.remove().mergedWith(runs.remove()));
         }
@@ -138,22 +157,32 @@ final class ExpiryIndex {
             return;
         }
         Run all = runs.remove();
-        size = all.slots.length;
+        size = all.length();
         for (long expiry : all.expiries) {
             addToSum(expiry, 1);
         }
-        chunkCount = (all.slots.length + CHUNK_FILL - 1) / CHUNK_FILL;
+        chunkCount = (all.length() + CHUNK_FILL - 1) / CHUNK_FILL;
         chunks = new Chunk[chunkCount];
         firstExpiries = new long[chunkCount];
         for (int i = 0; i < chunkCount; i++) {
             int from = i * CHUNK_FILL;
-            int to = Math.min(from + CHUNK_FILL, all.slots.length);
-            chunks[i] = new Chunk();
-            chunks[i].expiries = Arrays.copyOfRange(all.expiries, from, to);
-            chunks[i].slots = Arrays.copyOfRange(all.slots, from, to);
+            int to = Math.min(from + CHUNK_FILL, all.length());
+            chunks[i] = new Chunk(slabs, to - from);
+            all.copy(from, chunks[i], 0, to - from);
             chunks[i].count = to - from;
             firstExpiries[i] = all.expiries[from];
         }
+    }
+
+    /** The positions of the slots that have an expiry, in the order of an index. */
+    static int[] orderOf(Object[] slots, ToLongFunction<Object> expiryOf) {
+        return IntStream.range(0, slots.length)
+                .filter(i -> expiryOf.applyAsLong(slots[i]) != KeyspaceView.NEVER)
+                .boxed()
+                .sorted(Comparator.<Integer>comparingLong(i -> expiryOf.applyAsLong(slots[i]))
+                        .thenComparing((left, right) -> Slot.compareKeys(slots[left], slots[right])))
+                .mapToInt(Integer::intValue)
+                .toArray();
     }
 
     long size() {
@@ -175,7 +204,7 @@ final class ExpiryIndex {
     /** The slot that expires first, or null if the index is empty. */
     @Nullable
     Object first() {
-        return size == 0 ? null : chunks[0].slots[0];
+        return size == 0 ? null : chunks[0].slotAt(0);
     }
 
     /** Visits up to {@code count} slots that expire first, in order. */
@@ -184,7 +213,7 @@ final class ExpiryIndex {
         for (int i = 0; i < chunkCount && left > 0; i++) {
             Chunk chunk = chunks[i];
             for (int position = 0; position < chunk.count && left > 0; position++) {
-                to.accept(chunk.slot(position));
+                to.accept(chunk.slotAt(position));
                 left--;
             }
         }
@@ -200,7 +229,7 @@ final class ExpiryIndex {
             int perChunk = Math.min(ofEach, chunk.count);
             long first = Long.remainderUnsigned(random + i, Math.max(1, chunk.count));
             for (long j = 0; j < perChunk; j++) {
-                to.accept(chunk.slot((int) ((first + j * chunk.count / perChunk) % chunk.count)));
+                to.accept(chunk.slotAt((int) ((first + j * chunk.count / perChunk) % chunk.count)));
             }
         }
     }
@@ -210,58 +239,62 @@ final class ExpiryIndex {
         return size == 0 ? KeyspaceView.NEVER : chunks[0].expiries[0];
     }
 
-    void add(Object slot) {
+    /** Adds a slot, unless it has no expiry. */
+    void add(int address, Object slot) {
         long expiry = expiryOf.applyAsLong(slot);
-        int at = chunkOf(expiry, slot);
+        if (expiry == KeyspaceView.NEVER) {
+            return;
+        }
+        Bytes key = Slot.key(slot);
+        int at = chunkOf(expiry, key);
         Chunk chunk = chunks[at];
         if (chunk.count == CHUNK_MAX) {
             // Keys often expire in insertion order, so an append starts a new chunk and leaves the old one full.
-            boolean atTheEnd = at == chunkCount - 1 && position(chunk, expiry, slot) == CHUNK_MAX;
-            Chunk next = new Chunk();
+            boolean atTheEnd = at == chunkCount - 1 && position(chunk, expiry, key) == CHUNK_MAX;
+            Chunk next = new Chunk(slabs, CHUNK_MIN);
             chunk.moveTo(next, atTheEnd ? CHUNK_MAX : CHUNK_MAX / 2);
             insertChunk(at + 1, next);
-            if (atTheEnd || compare(next.expiries[0], next.slot(0), expiry, slot) <= 0) {
+            if (atTheEnd || next.compareAt(0, expiry, key) <= 0) {
                 chunk = next;
                 at++;
             }
         }
-        chunk.insert(position(chunk, expiry, slot), expiry, slot);
+        chunk.insert(position(chunk, expiry, key), expiry, address, slot);
         firstExpiries[at] = chunk.expiries[0];
         size++;
         addToSum(expiry, 1);
     }
 
-    /**
-     * Replaces a key's old slot with its new one. Either may have no expiry, and is then not indexed.
-     *
-     * @param old null if the key is new
-     */
-    void replace(@Nullable Object old, Object slot) {
-        long before = old == null ? KeyspaceView.NEVER : expiryOf.applyAsLong(old);
+    /** Replaces a key's old slot with its new one. Either may have no expiry, and is then not indexed. */
+    void replace(int oldAddress, Object old, int address, Object slot) {
         long expiry = expiryOf.applyAsLong(slot);
-        if (old != null && before == expiry && expiry != KeyspaceView.NEVER) {
+        if (expiry != expiryOf.applyAsLong(old)) {
+            remove(oldAddress, old);
+            add(address, slot);
+        } else if (expiry != KeyspaceView.NEVER && (address != oldAddress || address == NO_ADDRESS)) {
             // Counters with a TTL are overwritten all the time, so replace in place.
-            Chunk chunk = chunks[chunkOf(expiry, old)];
-            chunk.slots[positionOf(chunk, expiry, old)] = slot;
-            return;
+            Chunk chunk = chunks[chunkOf(expiry, Slot.key(old))];
+            chunk.set(positionOf(chunk, expiry, oldAddress, old), address, slot);
         }
-        if (old != null && before != KeyspaceView.NEVER) {
-            remove(old);
-        }
+    }
+
+    /** Records that a key, which may have no expiry, has moved within the slabs. */
+    void relocate(long expiry, Bytes key, int from, int to) {
         if (expiry != KeyspaceView.NEVER) {
-            add(slot);
+            Chunk chunk = chunks[chunkOf(expiry, key)];
+            chunk.set(positionOf(chunk, expiry, from, null), to, null);
         }
     }
 
     /**
      * A slot's position in its chunk.
      *
-     * <p>Many slots may have the same expiry. Scanning their references is cheaper than a binary search on their keys,
+     * <p>Many slots may have the same expiry. Scanning their addresses is cheaper than a binary search on their keys,
      * which are scattered over the heap.
      */
     // Compares references: another slot with the same key would be a stale one.
     @SuppressWarnings("ReferenceEquality")
-    private static int positionOf(Chunk chunk, long expiry, Object slot) {
+    private static int positionOf(Chunk chunk, long expiry, int address, @Nullable Object slot) {
         int low = 0;
         int high = chunk.count;
         while (low < high) {
@@ -273,19 +306,22 @@ final class ExpiryIndex {
             }
         }
         for (int position = low; position < chunk.count && chunk.expiries[position] == expiry; position++) {
-            if (chunk.slots[position] == slot) {
+            if (address == NO_ADDRESS ? chunk.objectAt(position) == slot : chunk.addressAt(position) == address) {
                 return position;
             }
         }
         throw new IllegalStateException("a key with an expiry is not in the index");
     }
 
-    /** Removes a slot; throws IllegalStateException if it is not indexed. */
-    void remove(Object slot) {
+    /** Removes a slot, unless it has no expiry; throws IllegalStateException if it is not indexed. */
+    void remove(int address, Object slot) {
         long expiry = expiryOf.applyAsLong(slot);
-        int at = chunkOf(expiry, slot);
+        if (expiry == KeyspaceView.NEVER) {
+            return;
+        }
+        int at = chunkOf(expiry, Slot.key(slot));
         Chunk chunk = chunks[at];
-        chunk.remove(positionOf(chunk, expiry, slot));
+        chunk.remove(positionOf(chunk, expiry, address, slot));
         firstExpiries[at] = chunk.expiries[0];
         size--;
         addToSum(expiry, -1);
@@ -327,14 +363,14 @@ final class ExpiryIndex {
         chunks[--chunkCount] = null;
     }
 
-    /** The last chunk that starts at or before this slot, or the first chunk if there is none. */
-    private int chunkOf(long expiry, Object slot) {
+    /** The last chunk that starts at or before this key, or the first chunk if there is none. */
+    private int chunkOf(long expiry, Bytes key) {
         int low = 0;
         int high = chunkCount - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
             long first = firstExpiries[middle];
-            if (first < expiry || (first == expiry && Slot.compareKeys(chunks[middle].slot(0), slot) <= 0)) {
+            if (first < expiry || (first == expiry && chunks[middle].compareAt(0, expiry, key) <= 0)) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -343,23 +379,18 @@ final class ExpiryIndex {
         return low;
     }
 
-    /** The first position in the chunk that does not sort before this slot. */
-    private static int position(Chunk chunk, long expiry, Object slot) {
+    /** The first position in the chunk that does not sort before this key. */
+    private static int position(Chunk chunk, long expiry, Bytes key) {
         int low = 0;
         int high = chunk.count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (compare(chunk.expiries[middle], chunk.slot(middle), expiry, slot) < 0) {
+            if (chunk.compareAt(middle, expiry, key) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
         return low;
-    }
-
-    private static int compare(long leftExpiry, Object left, long rightExpiry, Object right) {
-        int order = Long.compare(leftExpiry, rightExpiry);
-        return order != 0 ? order : Slot.compareKeys(left, right);
     }
 }

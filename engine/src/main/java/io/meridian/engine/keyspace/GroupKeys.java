@@ -493,7 +493,7 @@ public final class GroupKeys {
 
     /** Like {@link #beginSnapshot()}, for the databases whose ids match. */
     public KeysSnapshot beginSnapshot(IntPredicate isWanted) {
-        return databases.beginSnapshot(isWanted);
+        return databases.beginSnapshot(isWanted, version);
     }
 
     /** Starts loading a snapshot's keys; call after {@link #readFrom}. */

@@ -21,7 +21,7 @@ public final class KeyPrefetcher {
     private final GroupKeys keys;
     private final int[] tags = new int[COUNT];
     private final @Nullable Segment[] segments = new @Nullable Segment[COUNT];
-    private final @Nullable Object[] slots = new @Nullable Object[COUNT];
+    private final int[] positions = new int[COUNT];
     private int count;
     // Never read; it keeps the JIT compiler from eliminating the prefetching loads.
     @SuppressWarnings("UnusedVariable")
@@ -55,12 +55,11 @@ public final class KeyPrefetcher {
             read += java.util.Objects.requireNonNull(segments[i]).touchHome(tags[i]);
         }
         for (int i = 0; i < count; i++) {
-            slots[i] = java.util.Objects.requireNonNull(segments[i]).slotOf(tags[i]);
-            segments[i] = null;
+            positions[i] = java.util.Objects.requireNonNull(segments[i]).probe(tags[i]);
         }
         for (int i = 0; i < count; i++) {
-            read += Slot.touch(slots[i]);
-            slots[i] = null;
+            read += java.util.Objects.requireNonNull(segments[i]).touchSlot(positions[i]);
+            segments[i] = null;
         }
         count = 0;
         sum += read;

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
+
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.eviction.AccessStamps;
+import io.meridian.engine.packed.Slabs;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It grows by splitting one segment, so no insert moves more than a few hundred keys, and by doubling a directory of
  * references. A key's position is determined by its tag, the first 32 bits of its hash, unsigned. Iteration follows tag
  * order on every replica, regardless of the table's history.
+ *
+ * <p>Packed strings are stored in {@link Slabs}, where they move. The table therefore also maintains the index of key
+ * expiries, which holds their addresses too.
  */
 final class KeyTable {
     /** One more than the highest tag. */
@@ -25,19 +33,25 @@ final class KeyTable {
     private static final int JOIN_BELOW = Segment.COUNT_MAX / 6;
 
     private final SipHash hash;
+    private final Slabs slabs;
+    private final ExpiryIndex expiries;
+    private final Slabs.Relocation relocation = this::relocate;
     private Segment[] directory;
     private int depth;
     // How many segments are as deep as the directory; when none is, the directory can be halved.
     private int deepest;
     private long size;
 
-    KeyTable(SipHash hash) {
-        this(hash, new Segment[] {new Segment(0, 0)}, 0, 0);
+    /** @param slabs empty, and for this table alone */
+    KeyTable(SipHash hash, Slabs slabs) {
+        this(hash, new ExpiryIndex(Slot::expiry, slabs), new Segment[] {Segment.empty(slabs, 0, 0)}, 0, 0);
     }
 
     /** Creates a table from segments that all have this depth and hold {@code size} slots in total. */
-    KeyTable(SipHash hash, Segment[] segments, int depth, long size) {
+    private KeyTable(SipHash hash, ExpiryIndex expiries, Segment[] segments, int depth, long size) {
         this.hash = hash;
+        this.slabs = segments[0].slabs;
+        this.expiries = expiries;
         this.directory = segments;
         this.depth = depth;
         this.deepest = segments.length;
@@ -46,6 +60,11 @@ final class KeyTable {
 
     SipHash hash() {
         return hash;
+    }
+
+    /** The slots with a key expiry. Whoever changes the expiry of a {@link KeyEntry} in place must update it. */
+    ExpiryIndex expiries() {
+        return expiries;
     }
 
     long size() {
@@ -94,7 +113,7 @@ final class KeyTable {
     void touchReported(int tag, AccessStamps uses, int reportedCount, long random) {
         Segment segment = directory[indexOf(tag)];
         for (int position = segment.positionFrom(tag);
-                position < segment.length() && segment.tagAt(position) == tag && segment.slotAt(position) != null;
+                position < segment.length() && segment.tagAt(position) == tag && segment.isOccupied(position);
                 position++) {
             segment.stampAt(position, uses.afterReport(segment.stampAt(position), reportedCount, random + tag));
         }
@@ -112,7 +131,7 @@ final class KeyTable {
         for (long tag = fromTag; tag < toTag; ) {
             Segment segment = directory[indexOf((int) tag)];
             for (int position = 0; position < segment.length(); position++) {
-                if (segment.slotAt(position) != null) {
+                if (segment.isOccupied(position)) {
                     segment.stampAt(position, uses.refreshed(segment.stampAt(position)));
                 }
             }
@@ -129,10 +148,41 @@ final class KeyTable {
         int position = segment.find(tag, key);
         if (position >= 0) {
             segment.stampAt(position, uses.next(segment.stampAt(position), random));
-            return segment.replaceAt(position, slot);
+            return replace(segment, position, slot);
         }
         add(tag, slot, uses.next((short) 0, random));
         return null;
+    }
+
+    private Object replace(Segment segment, int position, Object slot) {
+        Object old = segment.slotAt(position);
+        int oldAddress = segment.addressAt(position);
+        if (oldAddress != NO_ADDRESS && slot instanceof byte[] packed && slabs.overwrite(oldAddress, packed)) {
+            expiries.replace(oldAddress, old, oldAddress, slot);
+            return old;
+        }
+        int address = store(slabs, slot);
+        segment.set(position, address, slot);
+        expiries.replace(oldAddress, old, address, slot);
+        free(oldAddress);
+        return old;
+    }
+
+    private static int store(Slabs slabs, Object slot) {
+        return slot instanceof byte[] packed ? slabs.add(packed) : NO_ADDRESS;
+    }
+
+    private void free(int address) {
+        if (address != NO_ADDRESS) {
+            slabs.remove(address, relocation);
+        }
+    }
+
+    private void relocate(int from, int to) {
+        Bytes key = slabs.peekKey(to);
+        int tag = tagOf(key);
+        directory[indexOf(tag)].relocate(tag, from, to);
+        expiries.relocate(slabs.expiry(to), key, from, to);
     }
 
     /** Adds a slot for a new key, without an access stamp. */
@@ -146,7 +196,9 @@ final class KeyTable {
             split(segment, tag);
             segment = directory[indexOf(tag)];
         }
-        segment.add(tag, slot, stamp);
+        int address = store(slabs, slot);
+        segment.add(tag, address, slot, stamp);
+        expiries.add(address, slot);
         size++;
     }
 
@@ -158,7 +210,10 @@ final class KeyTable {
             return null;
         }
         Object old = segment.slotAt(position);
+        int address = segment.addressAt(position);
         segment.removeAt(position);
+        expiries.remove(address, old);
+        free(address);
         size--;
         if (segment.count() < JOIN_BELOW) {
             join(segment, tag);
@@ -177,7 +232,7 @@ final class KeyTable {
         for (int i = 0; i < directory.length; ) {
             Segment segment = directory[i];
             segment.check();
-            int span = 1 << (depth - segment.depth);
+            int span = 1 << (depth - segment.depth());
             for (int j = i; j < i + span; j++) {
                 if (directory[j] != segment) {
                     throw new IllegalStateException("inconsistent directory at " + j);
@@ -199,7 +254,7 @@ final class KeyTable {
 
     int segments() {
         int segments = 0;
-        for (int i = 0; i < directory.length; i += 1 << (depth - directory[i].depth)) {
+        for (int i = 0; i < directory.length; i += 1 << (depth - directory[i].depth())) {
             segments++;
         }
         return segments;
@@ -220,11 +275,11 @@ final class KeyTable {
      * references than there are keys.
      */
     private boolean maySplit(Segment segment) {
-        return segment.depth < depth || (depth < DEPTH_MAX && directory.length < size);
+        return segment.depth() < depth || (depth < DEPTH_MAX && directory.length < size);
     }
 
     private void split(Segment segment, int tag) {
-        if (segment.depth == depth) {
+        if (segment.depth() == depth) {
             Segment[] doubled = new Segment[directory.length * 2];
             for (int i = 0; i < directory.length; i++) {
                 doubled[2 * i] = directory[i];
@@ -234,11 +289,9 @@ final class KeyTable {
             depth++;
             deepest = 0;
         }
-        Segment[] halves = segment.split();
-        int span = 1 << (depth - segment.depth);
+        int span = 1 << (depth - segment.depth());
         int start = indexOf(tag) & -span;
-        Arrays.fill(directory, start, start + span / 2, halves[0]);
-        Arrays.fill(directory, start + span / 2, start + span, halves[1]);
+        Arrays.fill(directory, start + span / 2, start + span, segment.split());
         if (span == 2) {
             deepest += 2;
         }
@@ -247,11 +300,11 @@ final class KeyTable {
     /** Merges a small segment with its buddy if that is small too, and repeats upwards. */
     private void join(Segment small, int tag) {
         Segment segment = small;
-        while (segment.depth > 0 && segment.count() < JOIN_BELOW) {
-            int span = 1 << (depth - segment.depth);
+        while (segment.depth() > 0 && segment.count() < JOIN_BELOW) {
+            int span = 1 << (depth - segment.depth());
             int start = indexOf(tag) & -span;
             Segment buddy = directory[start ^ span];
-            if (buddy.depth != segment.depth || buddy.count() >= JOIN_BELOW) {
+            if (buddy.depth() != segment.depth() || buddy.count() >= JOIN_BELOW) {
                 return;
             }
             boolean isLower = (start & span) == 0;
@@ -272,7 +325,7 @@ final class KeyTable {
         depth--;
         for (int i = 0; i < halved.length; i++) {
             halved[i] = directory[2 * i];
-            deepest += halved[i].depth == depth ? 1 : 0;
+            deepest += halved[i].depth() == depth ? 1 : 0;
         }
         directory = halved;
         // Halving once is enough: a split adds one level at a time, and a merge removes one.
@@ -280,7 +333,7 @@ final class KeyTable {
 
     /** One more than the highest tag of a segment, given any of its tags. */
     private static long endOf(Segment segment, long tag) {
-        int below = 32 - segment.depth;
+        int below = 32 - segment.depth();
         return ((tag >>> below) + 1) << below;
     }
 
@@ -289,6 +342,12 @@ final class KeyTable {
         private Segment segment;
         private int position;
         private long segmentEnd;
+        private @Nullable Object slot;
+        // The position in the segment up to which slots have been prefetched.
+        private int prefetchedEnd;
+        // Never read; it keeps the JIT compiler from eliminating the prefetching loads.
+        @SuppressWarnings("UnusedVariable")
+        private int sum;
 
         private Cursor(long tag) {
             segment = directory[tag < TAG_END ? indexOf((int) tag) : directory.length - 1];
@@ -298,9 +357,10 @@ final class KeyTable {
 
         /** Advances to the next slot; returns false at the end. */
         boolean advance() {
+            slot = null;
             while (true) {
                 while (++position < segment.length()) {
-                    if (segment.slotAt(position) != null) {
+                    if (segment.isOccupied(position)) {
                         return true;
                     }
                 }
@@ -310,6 +370,7 @@ final class KeyTable {
                 segment = directory[indexOf((int) segmentEnd)];
                 segmentEnd = endOf(segment, segmentEnd);
                 position = -1;
+                prefetchedEnd = 0;
             }
         }
 
@@ -318,7 +379,21 @@ final class KeyTable {
         }
 
         Object slot() {
-            return java.util.Objects.requireNonNull(segment.slotAt(position));
+            if (slot == null) {
+                if (position >= prefetchedEnd) {
+                    prefetch();
+                }
+                slot = segment.slotAt(position);
+            }
+            return slot;
+        }
+
+        /** Slots are scattered over the heap, so overlap the cache misses of the next few. */
+        private void prefetch() {
+            prefetchedEnd = Math.min(segment.length(), position + KeyPrefetcher.COUNT);
+            for (int next = position; next < prefetchedEnd; next++) {
+                sum += segment.touchSlot(next);
+            }
         }
 
         short accessStamp() {
@@ -337,29 +412,46 @@ final class KeyTable {
         // The segment being built: its index, and its tags and slots so far.
         private int index;
         private int[] tags = new int[Segment.COUNT_MAX];
-        private @Nullable Object[] slots = new @Nullable Object[Segment.COUNT_MAX];
+        private final SlotArray slots;
+        private final Queue<ExpiryIndex.Run> expiries = new ArrayDeque<>();
         private int count;
         private long size;
 
         /** Creates a builder for {@code size} slots. */
-        Builder(SipHash hash, long size) {
+        Builder(SipHash hash, Slabs slabs, long size) {
+            this.slots = new SlotArray(slabs, tags.length);
             this.hash = hash;
             this.depth = Math.min(KeyTable.DEPTH_MAX, Long.SIZE - Long.numberOfLeadingZeros(size / SEGMENT_KEYS));
             this.directory = new Segment[1 << depth];
         }
 
-        /** Adds a slot; its tag must not be below the previous one. */
-        void add(int tag, Object slot) {
+        /**
+         * Adds slots whose tags ascend, also from one call to the next.
+         *
+         * @param expiryOrder from {@link ExpiryIndex#orderOf}
+         */
+        void addAll(int[] newTags, Object[] newSlots, int[] expiryOrder) {
+            int[] addresses = new int[newSlots.length];
+            for (int i = 0; i < newSlots.length; i++) {
+                addresses[i] = store(slots.slabs, newSlots[i]);
+                add(newTags[i], addresses[i], newSlots[i]);
+            }
+            if (expiryOrder.length > 0) {
+                expiries.add(ExpiryIndex.Run.of(Slot::expiry, slots.slabs, expiryOrder, i -> addresses[i], newSlots));
+            }
+        }
+
+        private void add(int tag, int address, Object slot) {
             int at = KeyTable.indexOf(tag, depth);
             if (at != index) {
                 closeSegments(at);
             }
             if (count == tags.length) {
                 tags = Arrays.copyOf(tags, 2 * count);
-                slots = Arrays.copyOf(slots, 2 * count);
+                slots.setLength(2 * count);
             }
             tags[count] = tag;
-            slots[count++] = slot;
+            slots.set(count++, address, slot);
             size++;
         }
 
@@ -370,14 +462,14 @@ final class KeyTable {
         /** Builds the table; the builder must not be used afterwards. */
         KeyTable build() {
             closeSegments(directory.length);
-            return new KeyTable(hash, directory, depth, size);
+            return new KeyTable(hash, new ExpiryIndex(Slot::expiry, slots.slabs, expiries), directory, depth, size);
         }
 
         private void closeSegments(int end) {
             directory[index++] = Segment.ofSorted(depth, tags, slots, count);
             count = 0;
             while (index < end) {
-                directory[index++] = new Segment(depth, 0);
+                directory[index++] = Segment.empty(slots.slabs, depth, 0);
             }
         }
     }

@@ -7,6 +7,8 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.SortedIndex;
+import io.meridian.engine.packed.PackedString;
+import io.meridian.engine.packed.Slabs;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -35,9 +37,9 @@ public final class KeysLoader {
         private final long size;
         private final int[] tags;
         private final Object[] slots;
-        // The slots with a key expiry, and those with field expiries.
-        private final ExpiryIndex.Run expiries;
-        private final ExpiryIndex.Run fieldExpiries;
+        // The positions of the slots with a key expiry, and of those with field expiries, in the order of expiry.
+        private final int[] expiries;
+        private final int[] fieldExpiries;
         private final long bytes;
 
         private Block(int database, int number, long size, int[] tags, Object[] slots) {
@@ -46,8 +48,8 @@ public final class KeysLoader {
             this.size = size;
             this.tags = tags;
             this.slots = slots;
-            this.expiries = ExpiryIndex.Run.of(slots, Slot::expiry);
-            this.fieldExpiries = ExpiryIndex.Run.of(slots, Slot::nextFieldExpiry);
+            this.expiries = ExpiryIndex.orderOf(slots, Slot::expiry);
+            this.fieldExpiries = ExpiryIndex.orderOf(slots, Slot::nextFieldExpiry);
             this.bytes = Arrays.stream(slots).mapToLong(Slot::memoryBytes).sum();
         }
 
@@ -81,7 +83,6 @@ public final class KeysLoader {
         final int number;
         final long size;
         final KeyTable.Builder table;
-        final Queue<ExpiryIndex.Run> expiries = new ArrayDeque<>();
         final Queue<ExpiryIndex.Run> fieldExpiries = new ArrayDeque<>();
         long nextTag;
         long bytes;
@@ -90,7 +91,7 @@ public final class KeysLoader {
             this.database = first.database;
             this.number = first.number;
             this.size = first.size;
-            this.table = new KeyTable.Builder(hash, size);
+            this.table = new KeyTable.Builder(hash, NumberedKeys.slabsFor(number == HiddenKeyspace.NUMBER), size);
         }
     }
 
@@ -99,7 +100,6 @@ public final class KeysLoader {
             int database,
             int number,
             KeyTable keys,
-            ExpiryIndex expiries,
             ExpiryIndex fieldExpiries,
             @Nullable SortedIndex index,
             long bytes) {}
@@ -202,15 +202,11 @@ public final class KeysLoader {
             }
             numbered.nextTag = Integer.toUnsignedLong(block.tags[count - 1]) + 1;
         }
-        for (int i = 0; i < count; i++) {
-            numbered.table.add(block.tags[i], block.slots[i]);
-        }
+        numbered.table.addAll(block.tags, block.slots, block.expiries);
         numbered.bytes += block.bytes;
-        if (!block.expiries.isEmpty()) {
-            numbered.expiries.add(block.expiries);
-        }
-        if (!block.fieldExpiries.isEmpty()) {
-            numbered.fieldExpiries.add(block.fieldExpiries);
+        if (block.fieldExpiries.length > 0) {
+            numbered.fieldExpiries.add(ExpiryIndex.Run.of(
+                    Slot::nextFieldExpiry, Slabs.NONE, block.fieldExpiries, _ -> Slabs.NO_ADDRESS, block.slots));
         }
     }
 
@@ -231,8 +227,7 @@ public final class KeysLoader {
                 numbered.database,
                 numbered.number,
                 keys,
-                new ExpiryIndex(Slot::expiry, numbered.expiries),
-                new ExpiryIndex(Slot::nextFieldExpiry, numbered.fieldExpiries),
+                new ExpiryIndex(Slot::nextFieldExpiry, Slabs.NONE, numbered.fieldExpiries),
                 isHidden ? HiddenKeys.indexOf(keys) : null,
                 numbered.bytes + (isHidden ? keys.size() * SortedIndex.ITEM_BYTES : 0)));
     }

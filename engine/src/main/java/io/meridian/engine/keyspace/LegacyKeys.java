@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;

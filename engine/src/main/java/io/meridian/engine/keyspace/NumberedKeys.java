@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
+
 import io.meridian.engine.Bytes;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.SortedIndex;
+import io.meridian.engine.packed.PackedString;
+import io.meridian.engine.packed.Slabs;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -42,9 +46,8 @@ final class NumberedKeys {
 
     NumberedKeys(GroupKeys.Common common, DatabaseKeys owner, boolean isHidden) {
         this(
-                new KeyTable(common.hash()),
-                new ExpiryIndex(Slot::expiry),
-                new ExpiryIndex(Slot::nextFieldExpiry),
+                new KeyTable(common.hash(), slabsFor(isHidden)),
+                new ExpiryIndex(Slot::nextFieldExpiry, Slabs.NONE),
                 isHidden ? new SortedIndex(Slot::compareKey, List.of()) : null,
                 common,
                 owner,
@@ -54,21 +57,19 @@ final class NumberedKeys {
     /**
      * Wraps a loaded table and its indexes.
      *
-     * @param expiries the slots with a key expiry
      * @param fieldExpiries the slots with field expiries
      * @param owner the database, which counts later changes
      * @param bytes the heap bytes of all slots, and of the index
      */
     NumberedKeys(
             KeyTable table,
-            ExpiryIndex expiries,
             ExpiryIndex fieldExpiries,
             @Nullable SortedIndex index,
             GroupKeys.Common common,
             DatabaseKeys owner,
             long bytes) {
         this.table = table;
-        this.expiries = expiries;
+        this.expiries = table.expiries();
         this.fieldExpiries = fieldExpiries;
         this.index = index;
         this.topicRows = index == null ? null : new GroupTopics.Rows(index, owner);
@@ -78,6 +79,11 @@ final class NumberedKeys {
         this.inPlace = common.inPlace();
         this.firstExpiry = Math.min(expiries.firstExpiry(), fieldExpiries.firstExpiry());
         this.bytes = bytes;
+    }
+
+    /** The slabs for a new table. The hidden keyspace uses none, because its sorted index refers to the slots. */
+    static Slabs slabsFor(boolean isHidden) {
+        return isHidden ? Slabs.NONE : new Slabs();
     }
 
     /** When the next key or hash field expires; {@link KeyspaceView#NEVER} if none does. */
@@ -127,8 +133,11 @@ final class NumberedKeys {
         save(tag, key);
         Object old = table.put(tag, key, slot, stamps);
         count(old == null ? 1 : 0, Slot.memoryBytes(slot) - (old == null ? 0 : Slot.memoryBytes(old)));
-        expiries.replace(old, slot);
-        fieldExpiries.replace(old, slot);
+        if (old == null) {
+            fieldExpiries.add(NO_ADDRESS, slot);
+        } else {
+            fieldExpiries.replace(NO_ADDRESS, old, NO_ADDRESS, slot);
+        }
         reschedule();
         if (index != null) {
             index.put(key, slot);
@@ -141,7 +150,7 @@ final class NumberedKeys {
     Object remove(Bytes key) {
         int tag = table.tagOf(key);
         if (part != null) {
-            part.beforeRemoval(tag, key);
+            part.beforeChange(tag, key);
         }
         Object old = table.remove(tag, key);
         if (old != null) {
@@ -153,7 +162,7 @@ final class NumberedKeys {
                 afterHiddenChange(key, old, null);
             }
             count(-1, -Slot.memoryBytes(old));
-            removeFromIndexes(old);
+            fieldExpiries.remove(NO_ADDRESS, old);
             reschedule();
         }
         return old;
@@ -171,15 +180,6 @@ final class NumberedKeys {
     long firstAlarm() {
         Object first = index == null ? null : index.first();
         return first == null ? Alarms.NEVER : Alarms.timeOf(Slot.key(first));
-    }
-
-    private void removeFromIndexes(Object slot) {
-        if (Slot.expiry(slot) != KeyspaceView.NEVER) {
-            expiries.remove(slot);
-        }
-        if (Slot.nextFieldExpiry(slot) != KeyspaceView.NEVER) {
-            fieldExpiries.remove(slot);
-        }
     }
 
     /**
@@ -226,13 +226,9 @@ final class NumberedKeys {
     private void updateFieldExpiries(FieldExpiryEntry entry, long nextFieldExpiry) {
         entry.lastFieldExpiry = entry.value.lastFieldExpiry();
         if (entry.nextFieldExpiry != nextFieldExpiry) {
-            if (entry.nextFieldExpiry != KeyspaceView.NEVER) {
-                fieldExpiries.remove(entry);
-            }
+            fieldExpiries.remove(NO_ADDRESS, entry);
             entry.nextFieldExpiry = nextFieldExpiry;
-            if (nextFieldExpiry != KeyspaceView.NEVER) {
-                fieldExpiries.add(entry);
-            }
+            fieldExpiries.add(NO_ADDRESS, entry);
         }
     }
 
@@ -240,14 +236,10 @@ final class NumberedKeys {
     void expire(Bytes key, Object slot, long expiry, long version) {
         if (slot instanceof KeyEntry entry) {
             beforeChange(key, entry);
-            if (entry.expiry != KeyspaceView.NEVER) {
-                expiries.remove(entry);
-            }
+            expiries.remove(NO_ADDRESS, entry);
             entry.expiry = expiry;
             changed(key, entry, version);
-            if (expiry != KeyspaceView.NEVER) {
-                expiries.add(entry);
-            }
+            expiries.add(NO_ADDRESS, entry);
             reschedule();
         } else {
             put(key, PackedString.pack(key, PackedString.value((byte[]) slot), expiry, version));

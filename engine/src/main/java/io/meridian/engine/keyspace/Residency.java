@@ -223,7 +223,7 @@ public final class Residency {
             for (int number = 0; number < GroupKeys.TABLES; number++) {
                 NumberedKeys held = database.numbered[number];
                 if (held != null && held.table.size() > 0) {
-                    parts.add(new SnapshotPart(database.id, number, held, none));
+                    parts.add(new SnapshotPart(database.id, number, held, Long.MAX_VALUE, none));
                     counts.add(new SleepingKeys.Counts(
                             number,
                             held.table.size(),

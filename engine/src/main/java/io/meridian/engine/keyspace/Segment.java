@@ -2,9 +2,8 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.packed.Slabs;
 import java.util.Arrays;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The slots of one tag range, sorted by tag.
@@ -13,60 +12,68 @@ import org.jspecify.annotations.Nullable;
  * whole array is sorted. Iterating in hash order is then an array scan, and a split cuts the array in two. A parallel
  * array holds each key's access stamp ({@code AccessStamps}), which readers update under the shared lock.
  */
-final class Segment {
+final class Segment extends SlotArray {
     /** A larger segment splits; at this size a rebuild takes a few microseconds. */
     static final int COUNT_MAX = 448;
 
     private static final int HOMES_MIN = 8;
+    // Enough for COUNT_MAX slots. Both halves of a split have this size, so a growing table leaves no garbage.
+    private static final int HOMES_FULL = COUNT_MAX * 8 / 7;
     // The tag of a free position. It is the highest unsigned tag, so probing stops there without reading the slot.
     private static final int FREE = -1;
 
-    /** The number of leading bits that all tags in this segment share. */
-    final int depth;
-
+    private int depth;
     private int count;
     private int homes;
     private int[] tags;
-    private @Nullable Object[] slots;
     private short[] stamps;
+    // The position after the slot that was appended last.
+    private int appended;
 
-    /** Creates an empty segment with capacity for {@code capacity} slots. */
-    Segment(int depth, int capacity) {
+    private Segment(Slabs slabs, int depth, int homes) {
+        super(slabs, homes + slack(homes));
         this.depth = depth;
-        this.homes = homesFor(capacity);
-        int length = homes + slack(homes);
-        this.tags = new int[length];
-        this.slots = new @Nullable Object[length];
-        this.stamps = new short[length];
+        this.homes = homes;
+        this.tags = new int[length()];
+        this.stamps = new short[length()];
         Arrays.fill(tags, FREE);
     }
 
+    private Segment(Segment other) {
+        super(other.slabs, other.length());
+        this.depth = other.depth;
+        this.count = other.count;
+        this.homes = other.homes;
+        this.tags = other.tags.clone();
+        this.stamps = other.stamps.clone();
+        other.copySlots(0, this, 0, length());
+    }
+
+    /** Creates an empty segment with capacity for {@code capacity} slots. */
+    static Segment empty(Slabs slabs, int depth, int capacity) {
+        return new Segment(slabs, depth, homesFor(capacity));
+    }
+
     /** Creates a segment from the first {@code count} slots, which are sorted by tag. */
-    static Segment ofSorted(int depth, int[] tags, @Nullable Object[] slots, int count) {
-        Segment segment = new Segment(depth, count);
-        int next = 0;
+    static Segment ofSorted(int depth, int[] tags, SlotArray slots, int count) {
+        Segment segment = empty(slots.slabs, depth, count);
         for (int i = 0; i < count; i++) {
-            next = segment.append(next, tags[i], Objects.requireNonNull(slots[i]), (short) 0);
+            segment.append(tags[i], slots, i, (short) 0);
         }
         return segment;
+    }
+
+    /** The number of leading bits that all tags in this segment share. */
+    int depth() {
+        return depth;
     }
 
     int count() {
         return count;
     }
 
-    /** The array length, which is the exclusive upper bound for positions. */
-    int length() {
-        return tags.length;
-    }
-
     int tagAt(int position) {
         return tags[position];
-    }
-
-    @Nullable
-    Object slotAt(int position) {
-        return slots[position];
     }
 
     /** The access stamp of the key at a position. */
@@ -84,31 +91,29 @@ final class Segment {
     /** Loads a tag's home position into the CPU cache. */
     int touchHome(int tag) {
         int position = home(tag);
-        return tags[position] + stamps[position];
+        return tags[position] + stamps[position] + addressAt(position);
     }
 
-    /** The first slot with this tag, or whatever occupies that position. */
-    @Nullable
-    Object slotOf(int tag) {
+    /** The position of the first slot with this tag, or whichever position it would have. */
+    int probe(int tag) {
         int position = home(tag);
         while (position < tags.length - 1 && Integer.compareUnsigned(tags[position], tag) < 0) {
             position++;
         }
-        return slots[position];
+        return position;
+    }
+
+    /** Loads the slot at a position, if there is one, into the CPU cache. */
+    int touchSlot(int position) {
+        int address = addressAt(position);
+        return address == Slabs.NO_ADDRESS ? Slot.touch(objectAt(position)) : slabs.touch(address);
     }
 
     /** The position of a key's slot, or -1. */
     int find(int tag, Bytes key) {
-        int position = home(tag);
-        while (position < tags.length && Integer.compareUnsigned(tags[position], tag) < 0) {
-            position++;
-        }
-        while (position < tags.length && tags[position] == tag) {
-            Object slot = slots[position];
-            if (slot == null) {
-                return -1;
-            }
-            if (Slot.hasKey(slot, key)) {
+        int position = probe(tag);
+        while (position < tags.length && tags[position] == tag && isOccupied(position)) {
+            if (peekKeyAt(position).equals(key)) {
                 return position;
             }
             position++;
@@ -119,17 +124,19 @@ final class Segment {
     /** The first occupied position whose tag is at least this one; the array length if there is none. */
     int positionFrom(int tag) {
         int position = home(tag);
-        while (position < tags.length
-                && (slots[position] == null || Integer.compareUnsigned(tags[position], tag) < 0)) {
+        while (position < tags.length && (!isOccupied(position) || Integer.compareUnsigned(tags[position], tag) < 0)) {
             position++;
         }
         return position;
     }
 
-    Object replaceAt(int position, Object slot) {
-        Object old = Objects.requireNonNull(slots[position]);
-        slots[position] = slot;
-        return old;
+    /** Records that a slot with this tag has moved within the slabs. */
+    void relocate(int tag, int from, int to) {
+        int position = probe(tag);
+        while (addressAt(position) != from) {
+            position++;
+        }
+        set(position, to, null);
     }
 
     boolean isFull() {
@@ -137,61 +144,67 @@ final class Segment {
     }
 
     /** Adds a slot for a new key. The segment can grow beyond COUNT_MAX if splitting cannot help. */
-    void add(int tag, Object slot, short stamp) {
+    void add(int tag, int address, Object slot, short stamp) {
         // Keep the load at most 7/8, beyond which probe sequences get long.
         if (count >= homes - (homes >> 3)) {
-            resize(homes < 256 ? homes * 2 : homes + (homes >> 2));
+            resize(homes < HOMES_FULL ? Math.min(homes * 2, HOMES_FULL) : homes + (homes >> 2));
         }
-        while (!tryInsert(tag, slot, stamp)) {
+        int position = home(tag);
+        while (position < tags.length && isBefore(position, tag, slot)) {
+            position++;
+        }
+        int free = position;
+        while (free < tags.length && isOccupied(free)) {
+            free++;
+        }
+        if (free == tags.length) {
             extend();
         }
+        if (free > position) {
+            shift(position, position + 1, free - position);
+        }
+        tags[position] = tag;
+        stamps[position] = stamp;
+        set(position, address, slot);
         count++;
     }
 
     void removeAt(int position) {
         int end = position + 1;
         // Shift the following slots back by one, up to a free position or a slot that is at its home.
-        while (end < tags.length && slots[end] != null && home(tags[end]) < end) {
+        while (end < tags.length && isOccupied(end) && home(tags[end]) < end) {
             end++;
         }
-        System.arraycopy(tags, position + 1, tags, position, end - position - 1);
-        System.arraycopy(slots, position + 1, slots, position, end - position - 1);
-        System.arraycopy(stamps, position + 1, stamps, position, end - position - 1);
+        shift(position + 1, position, end - position - 1);
         tags[end - 1] = FREE;
-        slots[end - 1] = null;
+        clear(end - 1, end);
         count--;
-        // Shrink, because memory accounting assumes well-filled segments.
-        if (homes > HOMES_MIN && count < homes >> 1) {
+        // Shrink, because memory accounting assumes well-filled segments. The half of a split is above this load.
+        if (homes > HOMES_MIN && count < homes * 3 / 8) {
             resize(homesFor(count));
         }
     }
 
-    /** Splits the tag range into two segments; this one must not be used afterwards. */
-    Segment[] split() {
+    /** Keeps the lower half of the tag range, and returns a segment with the upper half. */
+    Segment split() {
         int bit = 1 << (31 - depth);
-        int upper = 0;
-        for (int position = 0; position < tags.length; position++) {
-            if (slots[position] != null && (tags[position] & bit) != 0) {
-                upper++;
+        Segment old = takeAll();
+        depth++;
+        Segment upper = new Segment(slabs, depth, HOMES_FULL);
+        for (int position = 0; position < old.length(); position++) {
+            if (old.isOccupied(position)) {
+                int tag = old.tags[position];
+                ((tag & bit) == 0 ? this : upper).append(tag, old, position, old.stamps[position]);
             }
         }
-        Segment[] halves = {new Segment(depth + 1, count - upper), new Segment(depth + 1, upper)};
-        int[] next = new int[2];
-        for (int position = 0; position < tags.length; position++) {
-            Object slot = slots[position];
-            if (slot != null) {
-                int half = (tags[position] & bit) == 0 ? 0 : 1;
-                next[half] = halves[half].append(next[half], tags[position], slot, stamps[position]);
-            }
-        }
-        return halves;
+        return upper;
     }
 
     /** Merges the lower and upper half of a tag range. */
     static Segment joined(Segment lower, Segment upper) {
-        Segment merged = new Segment(lower.depth - 1, lower.count + upper.count);
-        int next = merged.appendAll(0, lower.tags, lower.slots, lower.stamps);
-        var _ = merged.appendAll(next, upper.tags, upper.slots, upper.stamps);
+        Segment merged = empty(lower.slabs, lower.depth - 1, lower.count + upper.count);
+        merged.appendAll(lower);
+        merged.appendAll(upper);
         return merged;
     }
 
@@ -199,7 +212,7 @@ final class Segment {
     void check() {
         int seen = 0;
         for (int position = 0; position < tags.length; position++) {
-            if (slots[position] == null) {
+            if (!isOccupied(position)) {
                 require(tags[position] == FREE, "tag without a slot", position);
                 continue;
             }
@@ -207,8 +220,8 @@ final class Segment {
             int home = home(tags[position]);
             require(home <= position, "slot before its home", position);
             if (home < position) {
-                require(slots[position - 1] != null, "gap before a slot", position);
-                require(isBefore(position - 1, tags[position], slots[position]), "out of order", position);
+                require(isOccupied(position - 1), "gap before a slot", position);
+                require(isBefore(position - 1, tags[position], slotAt(position)), "out of order", position);
             }
         }
         require(seen == count, "the count is " + count + ", not", seen);
@@ -220,93 +233,70 @@ final class Segment {
         }
     }
 
-    private boolean tryInsert(int tag, Object slot, short stamp) {
-        int position = home(tag);
-        while (position < tags.length && isBefore(position, tag, slot)) {
-            position++;
-        }
-        int free = position;
-        while (free < tags.length && slots[free] != null) {
-            free++;
-        }
-        if (free == tags.length) {
-            return false;
-        }
-        if (free > position) {
-            System.arraycopy(tags, position, tags, position + 1, free - position);
-            System.arraycopy(slots, position, slots, position + 1, free - position);
-            System.arraycopy(stamps, position, stamps, position + 1, free - position);
-        }
-        tags[position] = tag;
-        slots[position] = slot;
-        stamps[position] = stamp;
-        return true;
-    }
-
     /**
      * Whether the slot at a position sorts before another, by tag and then by key. Iteration order is therefore
      * independent of insertion order, and the same on every replica.
      */
     private boolean isBefore(int position, int tag, Object slot) {
-        Object held = slots[position];
-        if (held == null) {
-            return false;
-        }
         int order = Integer.compareUnsigned(tags[position], tag);
-        return order == 0 ? Slot.compareKeys(held, slot) < 0 : order < 0;
+        return order == 0 ? isOccupied(position) && peekKeyAt(position).compareTo(Slot.key(slot)) < 0 : order < 0;
+    }
+
+    private void shift(int from, int to, int positions) {
+        System.arraycopy(tags, from, tags, to, positions);
+        System.arraycopy(stamps, from, stamps, to, positions);
+        copySlots(from, this, to, positions);
     }
 
     /** Adds overflow positions after the last home. */
     private void extend() {
-        int length = tags.length;
-        tags = Arrays.copyOf(tags, length + slack(length));
-        slots = Arrays.copyOf(slots, tags.length);
-        stamps = Arrays.copyOf(stamps, tags.length);
-        Arrays.fill(tags, length, tags.length, FREE);
+        setPositions(length() + slack(length()));
+    }
+
+    private void setPositions(int positions) {
+        int kept = Math.min(positions, length());
+        setLength(positions);
+        tags = Arrays.copyOf(tags, positions);
+        stamps = Arrays.copyOf(stamps, positions);
+        Arrays.fill(tags, kept, positions, FREE);
     }
 
     private void resize(int newHomes) {
-        int[] oldTags = tags;
-        @Nullable Object[] oldSlots = slots;
-        short[] oldStamps = stamps;
-        homes = Math.max(HOMES_MIN, newHomes);
-        int length = homes + slack(homes);
-        tags = new int[length];
-        slots = new @Nullable Object[length];
-        stamps = new short[length];
+        Segment old = takeAll();
+        homes = newHomes;
+        setPositions(homes + slack(homes));
+        appendAll(old);
+    }
+
+    /** Empties this segment, and returns a copy of what it held. The copy dies young, unlike these arrays. */
+    private Segment takeAll() {
+        Segment copy = new Segment(this);
+        clear(0, length());
         Arrays.fill(tags, FREE);
         count = 0;
-        var _ = appendAll(0, oldTags, oldSlots, oldStamps);
+        appended = 0;
+        return copy;
     }
 
-    /** Calls {@link #append} for each of these sorted slots. */
-    private int appendAll(int first, int[] fromTags, @Nullable Object[] fromSlots, short[] fromStamps) {
-        int next = first;
-        for (int position = 0; position < fromTags.length; position++) {
-            Object slot = fromSlots[position];
-            if (slot != null) {
-                next = append(next, fromTags[position], slot, fromStamps[position]);
+    private void appendAll(Segment from) {
+        for (int position = 0; position < from.length(); position++) {
+            if (from.isOccupied(position)) {
+                append(from.tags[position], from, position, from.stamps[position]);
             }
         }
-        return next;
     }
 
-    /**
-     * Adds a slot that sorts after all existing ones, without comparing or moving any.
-     *
-     * @param next the position after the last slot; 0 if the segment is empty
-     * @return the position after this slot
-     */
-    private int append(int next, int tag, Object slot, short stamp) {
-        int position = Math.max(next, home(tag));
+    /** Adds a slot that sorts after all others, to a segment that has only been appended to since it was empty. */
+    private void append(int tag, SlotArray from, int fromPosition, short stamp) {
+        int position = Math.max(appended, home(tag));
         if (position == tags.length) {
             extend();
         }
         tags[position] = tag;
-        slots[position] = slot;
         stamps[position] = stamp;
+        set(position, from.addressAt(fromPosition), from.objectAt(fromPosition));
         count++;
-        return position + 1;
+        appended = position + 1;
     }
 
     /** A tag's home position: the bits below the shared prefix, scaled to the number of homes. */
@@ -315,7 +305,8 @@ final class Segment {
     }
 
     private static int homesFor(int capacity) {
-        return Math.max(HOMES_MIN, capacity + (capacity >> 1));
+        int homes = Math.max(HOMES_MIN, capacity + (capacity >> 1));
+        return capacity <= COUNT_MAX ? Math.min(homes, HOMES_FULL) : homes;
     }
 
     /** The number of overflow positions after the last home. */

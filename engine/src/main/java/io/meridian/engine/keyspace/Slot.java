@@ -4,13 +4,17 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
+import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Accessors for a key table slot, which is either a {@link PackedString} array or an {@link KeyEntry}. */
+/**
+ * Accessors for a slot, which is a key with its value: either a {@link PackedString} array or a {@link KeyEntry}. A
+ * table stores most packed strings in slabs, and hands out copies.
+ */
 final class Slot {
     // The cost of a table position (tag, reference and access stamp at a load of two thirds), and of a position in the
     // expiry index (expiry and reference).
@@ -29,14 +33,6 @@ final class Slot {
         return slot instanceof byte[] packed
                 ? packed[0] + packed[packed.length / 2] + packed[packed.length - 1]
                 : slot instanceof KeyEntry entry ? entry.key.length : 0;
-    }
-
-    static boolean hasKey(Object slot, Bytes key) {
-        if (slot instanceof byte[] packed) {
-            return key.contentEquals(packed, PackedString.keyStart(packed), PackedString.keyEnd(packed));
-        }
-        byte[] held = ((KeyEntry) slot).key;
-        return key.contentEquals(held, 0, held.length);
     }
 
     static Value value(Object slot) {
@@ -94,7 +90,10 @@ final class Slot {
         return slot instanceof KeyEntry entry ? entry.frozen() : slot;
     }
 
-    /** The approximate heap bytes of a slot, including its positions in the table and the expiry index. */
+    /**
+     * The approximate heap bytes of a slot, including its positions in the table and the expiry index. Replies
+     * depend on it, so a string counts the same whether or not it is in a slab.
+     */
     static long memoryBytes(Object slot) {
         long overhead = expiry(slot) == KeyspaceView.NEVER ? POSITION_BYTES : POSITION_BYTES + EXPIRY_BYTES;
         return slot instanceof byte[] packed

@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.packed.Slabs;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The copy-on-write snapshot of one numbered database.
  *
  * <p>A key that the scan has not reached yet is either unchanged in the live table, or saved here from before its first
- * change.
+ * change. Every change gives a key a higher version than the snapshot's, so a new key needs no record here.
  */
 final class SnapshotPart {
     final int database;
@@ -18,6 +19,7 @@ final class SnapshotPart {
     /** The number of keys at the start of the snapshot. */
     final long size;
 
+    private final long version;
     // Null after a flush or release, when the group no longer changes the table.
     private @Nullable NumberedKeys keys;
     private KeyTable table;
@@ -32,45 +34,31 @@ final class SnapshotPart {
     private int largeTag;
     private long largeBytes;
 
-    SnapshotPart(int database, int number, NumberedKeys keys, KeysSnapshot.RetainedBytes total) {
+    /** @param version the group's version at the start of the snapshot, which must be between two mutations */
+    SnapshotPart(int database, int number, NumberedKeys keys, long version, KeysSnapshot.RetainedBytes total) {
+        this.version = version;
         this.database = database;
         this.number = number;
         this.size = keys.table.size();
         this.keys = keys;
         this.table = keys.table;
         this.total = total;
-        this.saved = new KeyTable(keys.table.hash());
+        this.saved = new KeyTable(keys.table.hash(), Slabs.NONE);
     }
 
-    /** Saves a key's state if the scan still needs it; call before every change. */
+    /** Saves a key's state if the scan still needs it; call before every change or removal. */
     void beforeChange(int tag, Bytes key) {
-        if (isTaken(tag) || saved.find(tag, key) != null) {
-            return;
+        Object old = isTaken(tag) ? null : table.find(tag, key);
+        if (old != null && isUnsavedOriginal(tag, old)) {
+            Object frozen = Slot.frozen(old);
+            saved.add(tag, frozen);
+            retain(Slot.memoryBytes(frozen));
         }
-        Object old = table.find(tag, key);
-        save(tag, old == null ? KeyEntry.absent(key) : Slot.frozen(old));
     }
 
-    /**
-     * Saves a key's state before its removal.
-     *
-     * <p>A key that was created after the snapshot started needs no tombstone; otherwise short-lived keys would pile up
-     * without bound.
-     */
-    void beforeRemoval(int tag, Bytes key) {
-        if (isTaken(tag)) {
-            return;
-        }
-        Object kept = saved.find(tag, key);
-        if (kept instanceof KeyEntry entry && entry.isAbsent()) {
-            saved.remove(tag, key);
-            retain(-Slot.memoryBytes(entry));
-        } else if (kept == null) {
-            Object old = table.find(tag, key);
-            if (old != null) {
-                save(tag, Slot.frozen(old));
-            }
-        }
+    /** A command that prepares a change in place saves the key, but leaves its version if it then changes nothing. */
+    private boolean isUnsavedOriginal(int tag, Object slot) {
+        return Slot.version(slot) <= version && (saved.size() == 0 || saved.find(tag, Slot.key(slot)) == null);
     }
 
     /** Whether the scan has already passed a key that is about to change. */
@@ -81,11 +69,6 @@ final class SnapshotPart {
             largeBytes = 0;
         }
         return Integer.toUnsignedLong(tag) < next;
-    }
-
-    private void save(int tag, Object slot) {
-        saved.add(tag, slot);
-        retain(Slot.memoryBytes(slot));
     }
 
     private void retain(long bytes) {
@@ -100,7 +83,7 @@ final class SnapshotPart {
         retain(bytes);
     }
 
-    /** The number of saved keys and tombstones; for tests. */
+    /** The number of saved keys; for tests. */
     long savedCount() {
         return saved.size();
     }
@@ -127,7 +110,7 @@ final class SnapshotPart {
             keys.part = null;
         }
         keys = null;
-        table = new KeyTable(table.hash());
+        table = new KeyTable(table.hash(), Slabs.NONE);
         saved = table;
         retain(-retainedBytes);
         takenBytes = 0;
@@ -162,7 +145,7 @@ final class SnapshotPart {
             last = cursor.tag();
             Object slot = cursor.slot();
             long size = Slot.memoryBytes(slot);
-            if (saved.size() == 0 || saved.find(cursor.tag(), Slot.key(slot)) == null) {
+            if (isUnsavedOriginal(cursor.tag(), slot)) {
                 into.add(Slot.frozen(slot));
                 if (size >= byteBudget) {
                     largeTag = last;
@@ -186,11 +169,7 @@ final class SnapshotPart {
             taken.add(cursor.slot());
         }
         releaseSlots(taken, saved);
-        for (Object slot : taken) {
-            if (!(slot instanceof KeyEntry entry && entry.isAbsent())) {
-                into.add(slot);
-            }
-        }
+        into.addAll(taken);
     }
 
     /** Removes captured slots from a table that only the snapshot owns. */

@@ -6,7 +6,7 @@
  *
  * <pre>
  * GroupKeys -- database, number --&gt; NumberedKeys = KeyTable (Segment: tags, slots, access stamps) + two ExpiryIndex
- *                                                  slot = PackedString (key and short string in one array) | KeyEntry
+ *                                                  slot = PackedString (key and short string; in Slabs) | KeyEntry
  * NumberedView, NumberedKeyspace   what one command reads and changes; expired keys are hidden here
  * ActiveExpiry, EvictionSample     remove expired keys; choose keys to evict
  * Flushes                          remove or swap whole key tables

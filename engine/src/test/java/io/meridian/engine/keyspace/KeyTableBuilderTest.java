@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.packed.PackedString;
+import io.meridian.engine.packed.Slabs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,16 +20,16 @@ class KeyTableBuilderTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 383, 384, 385, 767, 768, 10_000, 100_000})
     void aBuiltTableHasAllSlotsAndGrowsNormally(int size) {
-        KeyTable grown = new KeyTable(HASH);
+        KeyTable grown = new KeyTable(HASH, new Slabs());
         List<Bytes> keys = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             Bytes key = Bytes.of("k" + i);
             keys.add(key);
             grown.add(grown.tagOf(key), slot(key));
         }
-        KeyTable.Builder builder = new KeyTable.Builder(HASH, size);
+        KeyTable.Builder builder = new KeyTable.Builder(HASH, new Slabs(), size);
         for (KeyTable.Cursor walk = grown.cursorFrom(0); walk.advance(); ) {
-            builder.add(walk.tag(), walk.slot());
+            builder.addAll(new int[] {walk.tag()}, new Object[] {walk.slot()}, new int[0]);
         }
 
         KeyTable built = builder.build();

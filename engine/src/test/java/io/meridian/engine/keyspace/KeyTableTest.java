@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.packed.PackedString;
+import io.meridian.engine.packed.Slabs;
 import io.meridian.engine.value.StringValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,8 @@ class KeyTableTest {
     void collidingAndClusteredTagsAreHandled(long seed) {
         Random random = new Random(seed);
         int[] tags = {0, 1, 2, -1, -2, Integer.MIN_VALUE, Integer.MAX_VALUE, random.nextInt(), random.nextInt()};
-        KeyTable table = new KeyTable(SipHash.seeded(1));
+        // Slabs would need the real tags.
+        KeyTable table = new KeyTable(SipHash.seeded(1), Slabs.NONE);
         List<Bytes> keys = new ArrayList<>();
         List<Integer> keyTags = new ArrayList<>();
         for (int i = 0; i < 1_500; i++) {

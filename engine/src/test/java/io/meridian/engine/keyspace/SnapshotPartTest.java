@@ -45,13 +45,15 @@ class SnapshotPartTest {
     }
 
     @Test
-    void dropsKeysThatWereCreatedAndDeletedMeanwhile() {
+    void savesNothingForKeysThatWereCreatedMeanwhile() {
         put("there", "v");
         KeysSnapshot snapshot = keys.beginSnapshot();
         SnapshotPart part = Objects.requireNonNull(keys.at(0, 0).part);
 
         for (int i = 0; i < 1000; i++) {
             put("new" + i, "v");
+            put("kept" + i, "v");
+            put("kept" + i, "w");
             remove("new" + i);
             remove("never" + i);
         }
@@ -62,7 +64,7 @@ class SnapshotPartTest {
         assertThat(part.savedCount()).isEqualTo(1);
 
         List<Object> slots = new ArrayList<>();
-        assertThat(part.take(1000, slots)).isFalse();
+        assertThat(part.take(1_000_000, slots)).isFalse();
         assertThat(slots).hasSize(1);
         assertThat(Slot.value(slots.getFirst())).isEqualTo(new StringValue(Bytes.of("v")));
         snapshot.close();

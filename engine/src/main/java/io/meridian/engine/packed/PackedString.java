@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.keyspace;
+package io.meridian.engine.packed;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DueHeap;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Packs a key and a short string value into one immutable array, so that the key costs a single heap object.
+ * Packs a key and a short string value into one immutable array, which is the form in which {@link Slabs} store it.
  *
  * <pre>
  * flags:u8 version:u48 [expiry:i64] keyLength:u8|u16|i32 key value
@@ -17,23 +18,24 @@ import java.nio.ByteOrder;
  *
  * Snapshots store these arrays unchanged.
  */
-final class PackedString {
-    /** Longer values are held by an {@link KeyEntry}, so that changing their expiry does not copy them. */
-    static final int VALUE_BYTES_MAX = 4096;
+public final class PackedString {
+    /** Longer values are separate objects, so that changing their expiry does not copy them. */
+    public static final int VALUE_BYTES_MAX = 4096;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
 
+    private static final long NEVER = DueHeap.NEVER;
     private static final int EXPIRY_FLAG = 1;
     private static final int HEADER_BYTES = 7;
     private static final long VERSION_MASK = (1L << 48) - 1;
 
     private PackedString() {}
 
-    static byte[] pack(Bytes key, Bytes value, long expiry, long version) {
+    public static byte[] pack(Bytes key, Bytes value, long expiry, long version) {
         int width = key.length() < 1 << 8 ? 0 : key.length() < 1 << 16 ? 1 : 2;
-        boolean hasExpiry = expiry != KeyspaceView.NEVER;
+        boolean hasExpiry = expiry != NEVER;
         int lengthAt = hasExpiry ? HEADER_BYTES + 8 : HEADER_BYTES;
         int keyAt = lengthAt + (1 << width);
         byte[] packed = new byte[keyAt + key.length() + value.length()];
@@ -54,39 +56,41 @@ final class PackedString {
         return packed;
     }
 
-    static long expiry(byte[] packed) {
-        return (packed[0] & EXPIRY_FLAG) == 0 ? KeyspaceView.NEVER : (long) LONG.get(packed, HEADER_BYTES);
+    public static long expiry(byte[] packed) {
+        return expiry(packed, 0);
     }
 
-    static long version(byte[] packed) {
+    static long expiry(byte[] array, int start) {
+        return (array[start] & EXPIRY_FLAG) == 0 ? NEVER : (long) LONG.get(array, start + HEADER_BYTES);
+    }
+
+    public static long version(byte[] packed) {
         return ((long) LONG.get(packed, 0) >>> 8) & VERSION_MASK;
     }
 
-    static int keyStart(byte[] packed) {
-        return lengthStart(packed) + (1 << (packed[0] >> 1));
+    public static int keyStart(byte[] packed) {
+        return keyStart(packed, 0);
     }
 
-    static int keyEnd(byte[] packed) {
-        int lengthAt = lengthStart(packed);
-        return switch (packed[0] >> 1) {
-            case 0 -> lengthAt + 1 + (packed[lengthAt] & 0xFF);
-            case 1 -> lengthAt + 2 + ((short) SHORT.get(packed, lengthAt) & 0xFFFF);
-            default -> lengthAt + 4 + (int) INT.get(packed, lengthAt);
-        };
+    public static int keyEnd(byte[] packed) {
+        return keyStart(packed, 0) + keyLength(packed, 0);
     }
 
-    static Bytes key(byte[] packed) {
-        int start = keyStart(packed);
-        return Bytes.of(packed, start, keyEnd(packed) - start);
+    public static Bytes key(byte[] packed) {
+        return key(packed, 0);
     }
 
-    static Bytes value(byte[] packed) {
+    static Bytes key(byte[] array, int start) {
+        return Bytes.of(array, keyStart(array, start), keyLength(array, start));
+    }
+
+    public static Bytes value(byte[] packed) {
         int start = keyEnd(packed);
         return Bytes.of(packed, start, packed.length - start);
     }
 
     /** Validates an array that was read from a file. */
-    static void check(byte[] packed) {
+    public static void check(byte[] packed) {
         // At least eight bytes, because the version is read as a long.
         boolean good = packed.length > HEADER_BYTES && (packed[0] & ~EXPIRY_FLAG & 0xFF) <= 2 << 1;
         int keyAt = good ? keyStart(packed) : 0;
@@ -96,7 +100,20 @@ final class PackedString {
         }
     }
 
-    private static int lengthStart(byte[] packed) {
-        return HEADER_BYTES + ((packed[0] & EXPIRY_FLAG) << 3);
+    private static int keyStart(byte[] array, int start) {
+        return lengthStart(array, start) + (1 << (array[start] >> 1));
+    }
+
+    private static int keyLength(byte[] array, int start) {
+        int lengthAt = lengthStart(array, start);
+        return switch (array[start] >> 1) {
+            case 0 -> array[lengthAt] & 0xFF;
+            case 1 -> (short) SHORT.get(array, lengthAt) & 0xFFFF;
+            default -> (int) INT.get(array, lengthAt);
+        };
+    }
+
+    private static int lengthStart(byte[] array, int start) {
+        return start + HEADER_BYTES + ((array[start] & EXPIRY_FLAG) << 3);
     }
 }
