@@ -51,6 +51,9 @@ public final class SnapshotFiles {
     /** The bytes written between two checks of the free space. */
     private static final long SPACE_CHECK_BYTES = 16L << 20;
 
+    /** The bytes written between two syncs. One sync of a whole large file would stall the log's syncs behind it. */
+    private static final long SYNC_BYTES = 8L << 20;
+
     private final String group;
     private final NodeClock nodeClock;
     private final Executor background;
@@ -182,6 +185,8 @@ public final class SnapshotFiles {
         }
     }
 
+    // Nothing depends on the yield.
+    @SuppressWarnings("ThreadPriorityCheck")
     private long write(AppliedState state, SnapshotCursor cursor, Path path, CRC32C checksum) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             boolean more = true;
@@ -191,6 +196,8 @@ public final class SnapshotFiles {
                     append(file, block, checksum);
                     state.walks().progressed();
                 });
+                // With few cores, an event loop that has woken would otherwise wait for the rest of this time slice.
+                Thread.yield();
             }
             file.force(true);
             return file.position();
@@ -210,6 +217,9 @@ public final class SnapshotFiles {
             ByteBuffer bytes = ByteBuffer.wrap(block.array(), block.offset(), block.length());
             while (bytes.hasRemaining()) {
                 file.write(bytes);
+            }
+            if (at / SYNC_BYTES < (at + block.length()) / SYNC_BYTES) {
+                file.force(false);
             }
             disk.saving(block.length());
             savingBytes.addAndGet(block.length());
