@@ -10,7 +10,7 @@ import io.meridian.server.config.schema.Values;
 import io.meridian.server.edge.EdgeConfig;
 import io.meridian.server.edge.EdgeSchema;
 import io.meridian.server.edge.EdgeServer;
-import io.meridian.server.edge.HeapTrimmer;
+import io.meridian.server.heap.SerialTrimmer;
 import io.meridian.server.log.Logs;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
@@ -113,7 +113,7 @@ final class EdgeCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         Logs.configure(config.logging(), config.settings().name());
-        HeapTrimmer.install();
+        SerialTrimmer.install();
         EdgeServer server = EdgeServer.start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "stop"));
         out.println("edge ready: resp=" + ClientPort.text(server.node().respAddress())

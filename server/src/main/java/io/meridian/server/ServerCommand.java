@@ -6,6 +6,7 @@ import io.meridian.server.cli.ConfigOption;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.config.schema.Problem;
+import io.meridian.server.heap.G1Trimmer;
 import io.meridian.server.info.Version;
 import io.meridian.server.log.Logs;
 import io.meridian.server.node.ExitCode;
@@ -80,6 +81,7 @@ final class ServerCommand implements Callable<Integer> {
         }
         Node node = Node.start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+        G1Trimmer.install(node::dataBytes);
         LOG.info(
                 "node {} of region {} in cluster {} has started: version {}, {}",
                 config.node(),

@@ -83,6 +83,22 @@ final class MemoryIT {
         }
     }
 
+    @Test
+    void idleNodeGivesBackTheHeapOfFlushedKeys() throws Exception {
+        try (ServerProcess node = start("");
+                Client client = client(node)) {
+            for (int i = 0; i < 150; i++) {
+                assertThat(set(client, i)).isEqualTo("OK");
+            }
+            assertThat(Long.parseLong(memory(client).get("allocator_active"))).isGreaterThan(200L << 20);
+
+            assertThat(client.run("FLUSHALL")).isEqualTo("OK");
+
+            Await.until(
+                    "the heap to shrink", () -> Long.parseLong(memory(client).get("allocator_active")) < 100L << 20);
+        }
+    }
+
     /** The old and the new values together exceed the heap. */
     @ParameterizedTest
     @ValueSource(strings = {"overwritten", "flushed", "removed"})

@@ -534,6 +534,12 @@ public final class Node implements AutoCloseable {
         return java.util.Objects.requireNonNull(serving);
     }
 
+    /** The heap bytes of the keys and values in memory; 0 while the node does not serve. */
+    public long dataBytes() {
+        Serving current = serving;
+        return current == null ? 0 : current.store().memoryBytes();
+    }
+
     /** The address of the admin port. */
     public HostPort adminAddress() {
         return java.util.Objects.requireNonNull(admin).address();

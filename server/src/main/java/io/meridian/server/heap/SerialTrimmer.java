@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.edge;
+package io.meridian.server.heap;
 
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -12,7 +12,7 @@ import javax.management.NotificationEmitter;
  * <p>The serial collector collects the old generation only when the heap has reached its maximum, so dropped cache
  * entries would fill most of the machine's memory. This class collects it whenever it has grown by a tenth.
  */
-public final class HeapTrimmer {
+public final class SerialTrimmer {
     private static final String SERIAL_OLD_GENERATION = "Tenured Gen";
     private static final long GROWTH_BYTES_MIN = 12L << 20;
     private static final int GROWTH_DIVISOR = 10;
@@ -20,7 +20,7 @@ public final class HeapTrimmer {
     private final MemoryPoolMXBean oldGeneration;
     private long liveBytes;
 
-    private HeapTrimmer(MemoryPoolMXBean oldGeneration) {
+    private SerialTrimmer(MemoryPoolMXBean oldGeneration) {
         this.oldGeneration = oldGeneration;
     }
 
@@ -28,8 +28,8 @@ public final class HeapTrimmer {
     public static void install() {
         ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getName().equals(SERIAL_OLD_GENERATION))
-                .map(HeapTrimmer::new)
-                .forEach(HeapTrimmer::listen);
+                .map(SerialTrimmer::new)
+                .forEach(SerialTrimmer::listen);
     }
 
     private void listen() {

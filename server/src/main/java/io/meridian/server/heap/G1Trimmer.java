@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.heap;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the heap of a node's process close to its live data (ADR 0091).
+ *
+ * <p>G1 expands the heap under load, and looks for garbage only once much of it is full. A trim starts a concurrent
+ * marking cycle, at whose end G1 releases the free regions. It needs {@code -XX:+ExplicitGCInvokesConcurrent}, and is
+ * off without that flag, because it would stop the process for a full collection.
+ */
+public final class G1Trimmer {
+    private static final Logger LOG = LoggerFactory.getLogger(G1Trimmer.class);
+
+    private static final String OLD_GENERATION = "G1 Old Gen";
+    private static final String MIN_FREE = "MinHeapFreeRatio";
+    private static final String MAX_FREE = "MaxHeapFreeRatio";
+    private static final String TRIMMED_FREE_PERCENT = "3";
+    private static final Duration PERIOD = Duration.ofSeconds(3);
+
+    // G1 expands a small heap once pauses take this share of the time.
+    private static final int CALM_PAUSE_PERCENT = 1;
+
+    // Marking takes seconds if the heap holds millions of objects. Resting bounds its share of a core.
+    private static final int REST_FACTOR = 20;
+
+    private final HotSpotDiagnosticMXBean flags;
+    private final MemoryPoolMXBean oldGeneration;
+    private final LongSupplier dataBytes;
+    private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    private long pausedMillis;
+    private long sampledNanos = System.nanoTime();
+
+    private G1Trimmer(HotSpotDiagnosticMXBean flags, MemoryPoolMXBean oldGeneration, LongSupplier dataBytes) {
+        this.flags = flags;
+        this.oldGeneration = oldGeneration;
+        this.dataBytes = dataBytes;
+    }
+
+    /**
+     * Starts to watch the heap, for the life of the process. Does nothing with another collector.
+     *
+     * @param dataBytes the size of the keys and values in memory
+     */
+    public static void install(LongSupplier dataBytes) {
+        Thread.ofPlatform().daemon().name("heap-trimmer").start(() -> {
+            HotSpotDiagnosticMXBean flags = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+                if (pool.getName().equals(OLD_GENERATION)
+                        && Boolean.parseBoolean(
+                                flags.getVMOption("ExplicitGCInvokesConcurrent").getValue())) {
+                    new G1Trimmer(flags, pool, dataBytes).run();
+                }
+            }
+        });
+    }
+
+    private void run() {
+        TrimPolicy policy = new TrimPolicy(sample());
+        try {
+            while (true) {
+                Thread.sleep(PERIOD);
+                if (policy.isDue(sample())) {
+                    Duration took = trim();
+                    policy.trimmed(sample());
+                    Thread.sleep(took.multipliedBy(REST_FACTOR));
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Lowers the free ratios for one cycle only. If they stayed that low, G1 would be marking all the time. */
+    private Duration trim() {
+        long startNanos = System.nanoTime();
+        long committedBytes = Runtime.getRuntime().totalMemory();
+        String minFree = flags.getVMOption(MIN_FREE).getValue();
+        String maxFree = flags.getVMOption(MAX_FREE).getValue();
+        // The JVM rejects a minimum above the maximum, hence the order.
+        flags.setVMOption(MIN_FREE, "0");
+        flags.setVMOption(MAX_FREE, TRIMMED_FREE_PERCENT);
+        try {
+            System.gc();
+        } finally {
+            flags.setVMOption(MAX_FREE, maxFree);
+            flags.setVMOption(MIN_FREE, minFree);
+        }
+        Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
+        LOG.debug(
+                "trimmed the heap from {} to {} MiB in {} ms",
+                committedBytes >> 20,
+                Runtime.getRuntime().totalMemory() >> 20,
+                took.toMillis());
+        return took;
+    }
+
+    private TrimPolicy.Sample sample() {
+        long nowNanos = System.nanoTime();
+        long paused = collectors.stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+                .sum();
+        boolean isCalm = (paused - pausedMillis) * 100
+                < Duration.ofNanos(nowNanos - sampledNanos).toMillis() * CALM_PAUSE_PERCENT;
+        pausedMillis = paused;
+        sampledNanos = nowNanos;
+        return new TrimPolicy.Sample(
+                oldGeneration.getUsage().getUsed(), Runtime.getRuntime().totalMemory(), dataBytes.getAsLong(), isCalm);
+    }
+}

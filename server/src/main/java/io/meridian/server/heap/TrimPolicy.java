@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.heap;
+
+/** Decides from periodic samples of the heap whether a trim would free enough memory. Not thread-safe. */
+final class TrimPolicy {
+    private static final long SLACK_BYTES_MIN = 16L << 20;
+    private static final int SLACK_DIVISOR = 25;
+
+    // After a marking cycle, G1 itself keeps up to 1.8 times the used heap, which includes the young generation.
+    private static final int COMMITTED_FACTOR = 2;
+    private static final long COMMITTED_MARGIN_BYTES = 256L << 20;
+
+    // Since the last trim.
+    private long leastOverheadBytes;
+    private long peakOldBytes;
+    private long trimmedCommittedBytes;
+
+    /**
+     * The state of the heap.
+     *
+     * @param oldBytes the used part of the old generation, with its garbage
+     * @param dataBytes the keys and values, by the memory account
+     * @param isCalm whether collections are so rare that G1 would not expand the heap again
+     */
+    record Sample(long oldBytes, long committedBytes, long dataBytes, boolean isCalm) {
+        long overheadBytes() {
+            return oldBytes - dataBytes;
+        }
+    }
+
+    TrimPolicy(Sample first) {
+        trimmed(first);
+    }
+
+    boolean isDue(Sample now) {
+        leastOverheadBytes = Math.min(leastOverheadBytes, now.overheadBytes());
+        peakOldBytes = Math.max(peakOldBytes, now.oldBytes());
+        long slackBytes = Math.max(SLACK_BYTES_MIN, now.oldBytes() / SLACK_DIVISOR);
+        boolean hasGarbage = now.overheadBytes() - leastOverheadBytes > slackBytes;
+        boolean hasFreedRegions = peakOldBytes - now.oldBytes() > slackBytes;
+        boolean hasExpanded = now.committedBytes()
+                > Math.max(trimmedCommittedBytes, COMMITTED_FACTOR * now.oldBytes() + COMMITTED_MARGIN_BYTES);
+        return hasGarbage || (now.isCalm() && (hasFreedRegions || hasExpanded));
+    }
+
+    /** Takes the heap after a trim as the new baseline. */
+    void trimmed(Sample after) {
+        leastOverheadBytes = after.overheadBytes();
+        peakOldBytes = after.oldBytes();
+        trimmedCommittedBytes = after.committedBytes();
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.heap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.server.heap.TrimPolicy.Sample;
+import org.junit.jupiter.api.Test;
+
+class TrimPolicyTest {
+    private final TrimPolicy policy = new TrimPolicy(calm(1_020, 1_700, 1_000));
+
+    private static Sample calm(long oldMiB, long committedMiB, long dataMiB) {
+        return new Sample(oldMiB << 20, committedMiB << 20, dataMiB << 20, true);
+    }
+
+    private static Sample busy(long oldMiB, long committedMiB, long dataMiB) {
+        return new Sample(oldMiB << 20, committedMiB << 20, dataMiB << 20, false);
+    }
+
+    @Test
+    void growingDataIsNoGarbage() {
+        assertThat(policy.isDue(calm(1_020, 1_700, 1_000))).isFalse();
+        assertThat(policy.isDue(calm(2_030, 3_500, 2_000))).isFalse();
+    }
+
+    @Test
+    void trimsOnceForPromotedGarbageEvenUnderLoad() {
+        assertThat(policy.isDue(busy(1_050, 1_700, 1_000))).isFalse();
+        assertThat(policy.isDue(busy(1_070, 1_700, 1_000))).isTrue();
+
+        policy.trimmed(busy(1_070, 1_100, 1_000));
+
+        assertThat(policy.isDue(busy(1_070, 1_800, 1_000))).isFalse();
+    }
+
+    @Test
+    void trimsAfterADeletionAndAgainOnceItsRegionsAreCompacted() {
+        assertThat(policy.isDue(calm(1_020, 1_700, 800))).isTrue();
+        policy.trimmed(calm(1_020, 1_060, 800));
+
+        assertThat(policy.isDue(calm(1_020, 1_060, 800))).isFalse();
+        assertThat(policy.isDue(calm(830, 1_060, 800))).isTrue();
+    }
+
+    @Test
+    void undoesAnExpansionOnlyAfterTheBurst() {
+        assertThat(policy.isDue(busy(1_020, 6_000, 1_000))).isFalse();
+        assertThat(policy.isDue(calm(1_020, 6_000, 1_000))).isTrue();
+    }
+
+    @Test
+    void doesNotRetryAHeapThatItsMinimumSizeKeepsLarge() {
+        policy.trimmed(calm(1_020, 6_000, 1_000));
+
+        assertThat(policy.isDue(calm(1_020, 6_000, 1_000))).isFalse();
+    }
+}
