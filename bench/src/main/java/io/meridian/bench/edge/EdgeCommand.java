@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.edge;
 
-import io.meridian.bench.docs.Heading;
 import io.meridian.bench.table.Results;
 import io.meridian.bench.table.TableRun;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -29,8 +27,6 @@ import picocli.CommandLine.Spec;
             TableRun.EXIT_STATUS_HELP
         })
 public final class EdgeCommand implements Callable<Integer> {
-    private final Path root;
-    private final Path folder;
 
     @Spec
     private CommandSpec spec;
@@ -75,17 +71,16 @@ public final class EdgeCommand implements Callable<Integer> {
     private int zipfSeconds;
 
     @Mixin
-    private TableRun table;
+    private final TableRun table;
 
     public EdgeCommand() {
-        this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target/edge"));
+        this(new TableRun("edge"));
     }
 
     // picocli injects the other fields.
     @SuppressWarnings("NullAway.Init")
-    EdgeCommand(Path root, Path folder) {
-        this.root = root.toAbsolutePath();
-        this.folder = this.root.resolve(folder);
+    EdgeCommand(TableRun table) {
+        this.table = table;
     }
 
     @Override
@@ -96,13 +91,13 @@ public final class EdgeCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--warm-up must be at least 0, and all other numbers at least 1");
         }
-        return table.run(folder, Column.TABLE, this::measure);
+        return table.run(Column.TABLE, this::measure);
     }
 
-    private String measure(Results results) throws InterruptedException {
+    private void measure(Results results) throws IOException, InterruptedException {
         Setup setup = new Setup(
-                root.resolve("server/target/meridian/bin/meridian"),
-                folder,
+                table.launcher(),
+                table.folder(),
                 table.javaOpts(),
                 keys,
                 cacheMebibytes,
@@ -111,11 +106,6 @@ public final class EdgeCommand implements Callable<Integer> {
                 Duration.ofSeconds(warmUpSeconds),
                 writes,
                 Duration.ofSeconds(zipfSeconds));
-        try {
-            Stages.run(setup, parts, results);
-        } catch (IOException | RuntimeException e) {
-            results.fail(e);
-        }
-        return Heading.of(spec, setup.launcher());
+        Stages.run(setup, parts, results);
     }
 }

@@ -36,30 +36,15 @@ enum Figure implements TableRow {
         private static final Goal INVALIDATION = new Goal(Column.EDGE, Relation.AT_MOST, ONE_WAY_MILLIS + 20);
     }
 
-    private final String title;
-    private final String unit;
-
-    @SuppressWarnings("ImmutableEnumChecker") // The list and its goals are immutable.
-    private final List<Goal> goals;
+    @SuppressWarnings("ImmutableEnumChecker") // The record and its goals are immutable.
+    private final Definition definition;
 
     Figure(String title, String unit, Goal... goals) {
-        this.title = title;
-        this.unit = unit;
-        this.goals = List.of(goals);
+        this.definition = new Definition(title, unit, List.of(goals));
     }
 
     @Override
-    public String title() {
-        return title;
-    }
-
-    @Override
-    public String unit() {
-        return unit;
-    }
-
-    @Override
-    public List<Goal> goals() {
-        return goals;
+    public Definition definition() {
+        return definition;
     }
 }

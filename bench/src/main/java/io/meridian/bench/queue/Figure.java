@@ -32,16 +32,11 @@ enum Figure implements TableRow {
     KILL_DUPLICATES("leader killed: duplicates", "", inClusterAtMost(Load.CONCURRENCY)),
     KILL_PAUSE("leader killed: longest pause", "ms");
 
-    private final String title;
-    private final String unit;
-
-    @SuppressWarnings("ImmutableEnumChecker") // The list and its goals are immutable.
-    private final List<Goal> goals;
+    @SuppressWarnings("ImmutableEnumChecker") // The record and its goals are immutable.
+    private final Definition definition;
 
     Figure(String title, String unit, Goal... goals) {
-        this.title = title;
-        this.unit = unit;
-        this.goals = List.of(goals);
+        this.definition = new Definition(title, unit, List.of(goals));
     }
 
     private static Goal asFast() {
@@ -57,17 +52,7 @@ enum Figure implements TableRow {
     }
 
     @Override
-    public String title() {
-        return title;
-    }
-
-    @Override
-    public String unit() {
-        return unit;
-    }
-
-    @Override
-    public List<Goal> goals() {
-        return goals;
+    public Definition definition() {
+        return definition;
     }
 }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.queue;
 
-import io.meridian.bench.docs.Heading;
 import io.meridian.bench.table.Results;
 import io.meridian.bench.table.TableRun;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -32,9 +30,6 @@ import picocli.CommandLine.Spec;
 public final class QueueCommand implements Callable<Integer> {
     private static final int MESSAGES_MIN = 500;
     private static final int MESSAGES_MAX = 1_000_000;
-
-    private final Path root;
-    private final Path folder;
 
     @Spec
     private CommandSpec spec;
@@ -87,23 +82,22 @@ public final class QueueCommand implements Callable<Integer> {
     private int warmUpSeconds;
 
     @Mixin
-    private TableRun table;
+    private final TableRun table;
 
     public QueueCommand() {
-        this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target/queue"));
+        this(new TableRun("queue"));
     }
 
     // picocli injects the other fields.
     @SuppressWarnings("NullAway.Init")
-    QueueCommand(Path root, Path folder) {
-        this.root = root.toAbsolutePath();
-        this.folder = this.root.resolve(folder);
+    QueueCommand(TableRun table) {
+        this.table = table;
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOptions();
-        return table.run(folder, Column.TABLE, this::measure);
+        return table.run(Column.TABLE, this::measure);
     }
 
     private void checkOptions() {
@@ -125,10 +119,10 @@ public final class QueueCommand implements Callable<Integer> {
         }
     }
 
-    private String measure(Results results) throws InterruptedException {
+    private void measure(Results results) throws IOException, InterruptedException {
         Setup setup = new Setup(
-                root,
-                folder,
+                table.root(),
+                table.folder(),
                 table.javaOpts(),
                 messages,
                 delayed,
@@ -138,9 +132,8 @@ public final class QueueCommand implements Callable<Integer> {
         Stages stages = new Stages(setup, parts, results);
         try (stages) {
             stages.run(columns);
-        } catch (IOException | RuntimeException e) {
-            results.fail(e);
+        } finally {
+            results.note(stages.versions());
         }
-        return Heading.of(spec, setup.launcher()) + stages.versions();
     }
 }

@@ -33,6 +33,7 @@ public final class Results {
     private final Map<TableRow, Map<TableColumn, Samples>> samples = new TreeMap<>(ROW_ORDER);
     private final Set<TableRow> disturbed = new HashSet<>();
     private final List<String> failures = new ArrayList<>();
+    private final StringBuilder notes = new StringBuilder();
 
     /** A measurement, which throws if a message or a record is wrong or missing. */
     public interface Trial {
@@ -62,6 +63,11 @@ public final class Results {
                     .add(value);
             announce(column + ": " + figure.title() + ": " + text(value, figure.unit()));
         });
+    }
+
+    /** Adds text to the end of the table's heading. */
+    public void note(String text) {
+        notes.append(text);
     }
 
     public void fail(Exception cause) {
@@ -106,6 +112,7 @@ public final class Results {
                         ? "**Not valid as a measurement**: other processes used the machine during the marked rows. "
                         : "");
         text.append(heading)
+                .append(notes)
                 .append("\n\n| figure | ")
                 .append(columns.stream().map(TableColumn::title).collect(Collectors.joining(" | ")))
                 .append(" | target | verdict |\n|---|")

@@ -5,12 +5,23 @@ import java.util.List;
 
 /** A measured figure. */
 public interface TableRow {
+    /** How a figure is shown and judged. */
+    record Definition(String title, String unit, List<Goal> goals) {}
+
     /** The row's position in the table. */
     int ordinal();
 
-    String title();
+    Definition definition();
 
-    String unit();
+    default String title() {
+        return definition().title;
+    }
 
-    List<Goal> goals();
+    default String unit() {
+        return definition().unit;
+    }
+
+    default List<Goal> goals() {
+        return definition().goals;
+    }
 }

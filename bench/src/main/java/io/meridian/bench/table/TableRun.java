@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.table;
 
+import io.meridian.bench.docs.Heading;
 import io.meridian.bench.docs.MarkedSection;
 import io.meridian.bench.machine.MeasuringOptions;
 import io.meridian.bench.machine.NoisyMachineException;
@@ -21,6 +22,9 @@ public final class TableRun {
             "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
                     + "disturbed the measurement.";
 
+    private final Path root;
+    private final Path folder;
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -35,25 +39,46 @@ public final class TableRun {
 
     /** The trials of a benchmark. */
     public interface Trials {
-        /** Runs them up to the first failure, and returns the table's heading. */
-        String measure(Results results) throws InterruptedException;
+        /** Runs them up to the first failure, which the table then reports. */
+        void measure(Results results) throws IOException, InterruptedException;
     }
 
-    // picocli injects the fields.
+    /** A run in the source tree that {@code bin/meridian} names, with the servers' files in its build folder. */
+    public TableRun(String name) {
+        this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target", name));
+    }
+
+    /**
+     * @param root the source tree
+     * @param folder for the servers' files. It is kept after a failure, and for a profiler's recordings
+     */
+    // picocli injects the other fields.
     @SuppressWarnings("NullAway.Init")
-    public TableRun() {}
+    public TableRun(Path root, Path folder) {
+        this.root = root.toAbsolutePath();
+        this.folder = this.root.resolve(folder);
+    }
+
+    public Path root() {
+        return root;
+    }
+
+    public Path folder() {
+        return folder;
+    }
+
+    /** The distribution's {@code bin/meridian}. */
+    public Path launcher() {
+        return root.resolve("server/target/meridian/bin/meridian");
+    }
 
     /** The extra JVM options for the nodes; empty if there are none. */
     public String javaOpts() {
         return measuring.javaOpts();
     }
 
-    /**
-     * Runs the trials, prints their table, and returns the exit status.
-     *
-     * @param folder has the servers' files. It is kept after a failure, and for a profiler's recordings
-     */
-    public int run(Path folder, List<TableColumn> columns, Trials trials) throws IOException, InterruptedException {
+    /** Runs the trials, prints their table, and returns the exit status. */
+    public int run(List<TableColumn> columns, Trials trials) throws IOException, InterruptedException {
         QuietRule quiet = measuring.quiet();
         try {
             quiet.await();
@@ -63,9 +88,13 @@ public final class TableRun {
         }
         Folders.delete(folder);
         Results results = new Results(columns, quiet, this::progress);
-        String heading = trials.measure(results);
+        try {
+            trials.measure(results);
+        } catch (IOException | RuntimeException e) {
+            results.fail(e);
+        }
         results.announce("done");
-        String table = results.table(heading);
+        String table = results.table(Heading.of(spec, launcher()));
         spec.commandLine().getOut().println(table);
         spec.commandLine().getOut().flush();
         boolean isRejected = results.isDisturbed() && !quiet.isForced();

@@ -23,16 +23,11 @@ enum Figure implements TableRow {
     PARTITIONS_HEAP("live heap with 1,000 partitions", "MiB"),
     PARTITIONS_GROWTH("its growth since 6 partitions", "% of the heap", below(10));
 
-    private final String title;
-    private final String unit;
-
-    @SuppressWarnings("ImmutableEnumChecker") // The list and its goals are immutable.
-    private final List<Goal> goals;
+    @SuppressWarnings("ImmutableEnumChecker") // The record and its goals are immutable.
+    private final Definition definition;
 
     Figure(String title, String unit, Goal... goals) {
-        this.title = title;
-        this.unit = unit;
-        this.goals = List.of(goals);
+        this.definition = new Definition(title, unit, List.of(goals));
     }
 
     private static Goal times(double factor, Ratio ratio) {
@@ -44,17 +39,7 @@ enum Figure implements TableRow {
     }
 
     @Override
-    public String title() {
-        return title;
-    }
-
-    @Override
-    public String unit() {
-        return unit;
-    }
-
-    @Override
-    public List<Goal> goals() {
-        return goals;
+    public Definition definition() {
+        return definition;
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.topics;
 
-import io.meridian.bench.docs.Heading;
 import io.meridian.bench.table.Results;
 import io.meridian.bench.table.TableRun;
 import java.io.IOException;
@@ -31,9 +30,6 @@ import picocli.CommandLine.Spec;
 public final class TopicsCommand implements Callable<Integer> {
     private static final int RECORDS_MIN = 1_000;
     private static final int HEAP_MEBIBYTES_MIN = 64;
-
-    private final Path root;
-    private final Path folder;
 
     @Spec
     private CommandSpec spec;
@@ -92,23 +88,22 @@ public final class TopicsCommand implements Callable<Integer> {
     private @Nullable Path kafkaLibs;
 
     @Mixin
-    private TableRun table;
+    private final TableRun table;
 
     public TopicsCommand() {
-        this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target/topics"));
+        this(new TableRun("topics"));
     }
 
     // picocli injects the other fields.
     @SuppressWarnings("NullAway.Init")
-    TopicsCommand(Path root, Path folder) {
-        this.root = root.toAbsolutePath();
-        this.folder = this.root.resolve(folder);
+    TopicsCommand(TableRun table) {
+        this.table = table;
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOptions();
-        return table.run(folder, Column.TABLE, this::measure);
+        return table.run(Column.TABLE, this::measure);
     }
 
     private void checkOptions() {
@@ -123,11 +118,11 @@ public final class TopicsCommand implements Callable<Integer> {
         }
     }
 
-    private String measure(Results results) throws InterruptedException {
+    private void measure(Results results) throws IOException, InterruptedException {
         Setup setup = new Setup(
-                root.resolve("server/target/meridian/bin/meridian"),
-                kafkaLibs == null ? root.resolve("target/kafka-4/libs") : kafkaLibs,
-                folder,
+                table.launcher(),
+                kafkaLibs == null ? table.root().resolve("target/kafka-4/libs") : kafkaLibs,
+                table.folder(),
                 table.javaOpts(),
                 records,
                 batchBytes,
@@ -136,11 +131,6 @@ public final class TopicsCommand implements Callable<Integer> {
                 Duration.ofSeconds(warmUpSeconds));
         Set<Column> peers = EnumSet.copyOf(columns);
         peers.remove(Column.MERIDIAN);
-        try {
-            new Stages(setup, parts, peers, results).run();
-        } catch (IOException | RuntimeException e) {
-            results.fail(e);
-        }
-        return Heading.of(spec, setup.launcher());
+        new Stages(setup, parts, peers, results).run();
     }
 }

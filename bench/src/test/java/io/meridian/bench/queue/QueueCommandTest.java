@@ -4,6 +4,7 @@ package io.meridian.bench.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.bench.Needs;
+import io.meridian.bench.table.TableRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class QueueCommandTest {
     void everyPartReportsItsRows(@TempDir Path folder) {
         Needs.program("node");
         Path page = folder.resolve("page.md");
-        CommandLine line = new CommandLine(new QueueCommand(Path.of(".."), folder.resolve("servers")));
+        CommandLine line = new CommandLine(new QueueCommand(new TableRun(Path.of(".."), folder.resolve("servers"))));
         line.setOut(new PrintWriter(new StringWriter()));
         String options = "--force --messages 500 --delayed 5000 --seconds 1 --rounds 1 --warm-up 0 --markdown";
 

@@ -4,6 +4,7 @@ package io.meridian.bench.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.bench.Needs;
+import io.meridian.bench.table.TableRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class TopicsCommandTest {
     void everyPartButTheLargeTopicReportsItsRows(@TempDir Path folder) {
         Needs.folder(Path.of("../target/kafka-4/libs"));
         Path page = folder.resolve("page.md");
-        CommandLine line = new CommandLine(new TopicsCommand(Path.of(".."), folder.resolve("servers")));
+        CommandLine line = new CommandLine(new TopicsCommand(new TableRun(Path.of(".."), folder.resolve("servers"))));
         line.setOut(new PrintWriter(new StringWriter()));
         String options =
                 "--force --only throughput,latency,redis,partitions --records 5000 --rounds 1 --warm-up 0 --markdown";
