@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRead {
     /** The placeholder answer after {@link #cancel()}, so that late replies are ignored. */
-    private static final Answer CANCELLED = new Answer(Reply.NIL, "", "", null, 0);
+    private static final Answer CANCELLED = new Answer(Reply.NIL, "", "", null, 0, 0);
     /**
      * The placeholder answer while an earlier long read is running. This read restarts when it is first in the queue.
      */
-    static final Answer TOO_EARLY = new Answer(Reply.NIL, "", "", null, -1);
+    static final Answer TOO_EARLY = new Answer(Reply.NIL, "", "", null, -1, 0);
     /** How often to poll whether the local replica is fresh enough, before the read goes to the leader. */
     private static final long POLL_MILLIS = 10;
     /** The retry delay does not grow, because the client is waiting. */
@@ -100,8 +100,10 @@ final class PendingRead {
      *
      * @param shown the state that was read; null if nothing was read
      * @param minIndex the session's minimum index at the time of the attempt
+     * @param tenure the {@linkplain GroupRoute#tenure tenure} of the local replica if that was read; otherwise 0
      */
-    record Answer(Reply reply, String region, String node, Replica.@Nullable ReadPosition shown, long minIndex) {}
+    record Answer(
+            Reply reply, String region, String node, Replica.@Nullable ReadPosition shown, long minIndex, int tenure) {}
 
     PendingRead(
             Reads reads,
@@ -409,8 +411,13 @@ final class PendingRead {
                             Optional.empty()));
                 }
                 String region = route.regionOf(node(), context.topology());
-                finish(new Answer(reply, region, node(), shown, minIndex));
+                finish(new Answer(reply, region, node(), shown, minIndex, tenure()));
             }
+        }
+
+        /** See {@link Answer#tenure}. */
+        int tenure() {
+            return 0;
         }
     }
 
@@ -447,8 +454,16 @@ final class PendingRead {
 
     /** Receives the local replica's answer. All callbacks except failures run on the event loop. */
     private final class LocalCallback extends RemoteCallback implements LocalRead.Completion {
+        // Taken before the replica is looked up, so that an answer is never credited to a later replica.
+        private final int tenure = route.tenure();
+
         LocalCallback() {
             super(context.self());
+        }
+
+        @Override
+        int tenure() {
+            return tenure;
         }
 
         @Override
@@ -494,7 +509,7 @@ final class PendingRead {
 
     private void expire() {
         if (answer == null) {
-            finish(new Answer(RouterErrors.notRead(route.view(), request.level()), "", "", null, 0));
+            finish(new Answer(RouterErrors.notRead(route.view(), request.level()), "", "", null, 0, 0));
         }
     }
 }

@@ -346,7 +346,12 @@ public final class Reads {
         long fit = REPLIES_BYTES_MAX / Math.max(1, ReplySize.onWire(answer.reply(), REPLIES_BYTES_MAX));
         pendingMax = Math.clamp(fit, 1, Math.min(PENDING_MAX, 2 * pendingMax));
         Replica.ReadPosition shown = answer.shown();
-        if (shown != null) {
+        if (shown != null
+                && !shown.isComplete()
+                && answer.tenure() == request.route().tenure()) {
+            // Otherwise the next read would wait for the rest of the entry, which may be a long command.
+            minIndexes().recordLocalRead(request.route(), shown.incarnation(), shown.index());
+        } else if (shown != null) {
             minIndexes().raise(request.route(), shown.incarnation(), shown.index());
         }
         if (shown != null && request.command().has(Flag.WATCHES) && answer.reply() instanceof Reply.Array) {

@@ -398,6 +398,26 @@ class PendingReadTest extends RemoteLeaderFixture {
         assertThat(replies).containsExactly("some of 6", "6");
     }
 
+    /** The entry may be a long command, during which the replica stays readable. */
+    @Test
+    void readThatSawPartOfAnEntryLocallyDoesNotMakeTheNextOneWait() {
+        apply(5);
+        replica.hold();
+        write(6, "SET", "k", "6");
+        time.settle();
+        replica.startEntry();
+        session.consistencyControl().level(Consistency.LINEARIZABLE);
+        send("GET k");
+        time.settle();
+        assertThat(replies).containsExactly("5");
+        replica.follow("home");
+        session.consistencyControl().level(Consistency.SESSION);
+
+        send("GET k");
+
+        assertThat(replies).containsExactly("5", "5");
+    }
+
     /** The two reads may run concurrently on that node. */
     @Test
     void laterReadDoesNotSeeLessOfTheSameEntryOnTheSameNode() {
