@@ -296,12 +296,15 @@ final class RespOutput {
             submit();
             remainder = bulk.bytes();
             writeRemainder();
-        } else if (RespWriter.items(reply).size() > ITEMS_PER_ITERATION) {
-            // A reply this large never refers to the command's arguments, which the next command overwrites.
-            items = RespWriter.items(reply);
-            itemsBytes = replies.polledBytes();
-            writer().writeHeader(reply, session.client().protocol());
-            writeItems();
+        } else if (reply instanceof Reply.Aggregate) {
+            List<Reply> rest =
+                    writer().writeUpToLongTail(reply, session.client().protocol(), ITEMS_PER_ITERATION);
+            if (!rest.isEmpty()) {
+                // So many items never refer to the command's arguments, which the next command overwrites.
+                items = rest;
+                itemsBytes = replies.polledBytes();
+                writeItems();
+            }
         } else {
             writer().write(reply, session.client().protocol());
         }

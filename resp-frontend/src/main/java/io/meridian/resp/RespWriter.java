@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -98,8 +99,48 @@ public final class RespWriter {
         }
     }
 
+    /**
+     * Like {@link #write}, but stops before the items of a long aggregate that ends the reply, such as SCAN's keys.
+     *
+     * @return the items that the caller must still write; empty if the reply is complete
+     */
+    List<Reply> writeUpToLongTail(Reply reply, int protocol, int itemsMax) {
+        if (reply instanceof Reply.Tuples(List<Reply> flat) && flat.size() > itemsMax) {
+            List<Reply> tuples = protocol == 2 ? flat : inPairs(flat);
+            number('*', tuples.size());
+            return tuples;
+        }
+        List<Reply> items = items(reply);
+        if (items.isEmpty()) {
+            write(reply, protocol);
+            return items;
+        }
+        writeHeader(reply, protocol);
+        if (items.size() > itemsMax) {
+            return items;
+        }
+        for (int i = 0; i < items.size() - 1 && !isAborted; i++) {
+            write(items.get(i), protocol);
+        }
+        return isAborted ? List.of() : writeUpToLongTail(items.getLast(), protocol, itemsMax);
+    }
+
+    private static List<Reply> inPairs(List<Reply> flat) {
+        return new AbstractList<>() {
+            @Override
+            public Reply get(int index) {
+                return new Reply.Array(flat.subList(2 * index, 2 * index + 2));
+            }
+
+            @Override
+            public int size() {
+                return flat.size() / 2;
+            }
+        };
+    }
+
     /** The items of an array, map or set reply. Empty for any other reply. */
-    static List<Reply> items(Reply reply) {
+    private static List<Reply> items(Reply reply) {
         return switch (reply) {
             case Reply.Array all -> all.items();
             case Reply.Pairs pairs -> pairs.keysAndValues();
@@ -121,8 +162,8 @@ public final class RespWriter {
         };
     }
 
-    /** Writes the header of a reply that has {@link #items}. The caller writes the items. */
-    void writeHeader(Reply reply, int protocol) {
+    /** Writes the header of a reply that has {@link #items}. */
+    private void writeHeader(Reply reply, int protocol) {
         int size = items(reply).size();
         if (protocol != 2 && reply instanceof Reply.Pairs) {
             number('%', size / 2);

@@ -97,6 +97,20 @@ class RespWriterTest {
     }
 
     @Test
+    void aLongTailIsLeftToTheCaller() {
+        List<Reply> many = List.of(A, ONE, A, ONE);
+        Reply scan = new Reply.Array(List.of(A, new Reply.Array(many)));
+        RespWriter writer = new RespWriter();
+
+        assertThat(writer.writeUpToLongTail(scan, 2, 3)).isEqualTo(many);
+        assertThat(text(writer)).isEqualTo("*2\r\n$1\r\na\r\n*4\r\n");
+        assertThat(writer.writeUpToLongTail(scan, 2, 4)).isEmpty();
+        assertThat(writer.writeUpToLongTail(new Reply.Tuples(many), 2, 3)).isEqualTo(many);
+        assertThat(writer.writeUpToLongTail(new Reply.Tuples(many), 3, 3)).hasSize(2);
+        assertThat(writtenInParts(scan, 2, 3)).isEqualTo(written(scan, 2));
+    }
+
+    @Test
     void largeReplySpillsInChunksWithoutLoss() {
         Reply items = new Reply.Array(IntStream.range(0, 50_000)
                 .<Reply>mapToObj(i -> Reply.Bulk.of("item " + i))
@@ -145,6 +159,16 @@ class RespWriterTest {
     private static void differ(Reply reply, String resp2, String resp3) {
         assertThat(written(reply, 2)).isEqualTo(resp2);
         assertThat(written(reply, 3)).isEqualTo(resp3);
+        for (int itemsMax = 0; itemsMax < 4; itemsMax++) {
+            assertThat(writtenInParts(reply, 2, itemsMax)).isEqualTo(resp2);
+            assertThat(writtenInParts(reply, 3, itemsMax)).isEqualTo(resp3);
+        }
+    }
+
+    private static String writtenInParts(Reply reply, int protocol, int itemsMax) {
+        RespWriter writer = new RespWriter();
+        writer.writeUpToLongTail(reply, protocol, itemsMax).forEach(item -> writer.write(item, protocol));
+        return text(writer);
     }
 
     private static String written(Reply reply, int protocol) {
