@@ -52,8 +52,21 @@ public final class ReplySize {
     }
 
     private static long of(List<Reply> items, int each, long enough) {
+        ReplyItems.Tail tail = ReplyItems.tailOf(items);
+        if (tail.count() > 0) {
+            long bytes = ofFirst(items.size() - tail.count(), items, each, enough)
+                    + (long) each * tail.count()
+                    + tail.bytes();
+            if (bytes <= enough) {
+                return bytes;
+            }
+        }
+        return ofFirst(items.size(), items, each, enough);
+    }
+
+    private static long ofFirst(int count, List<Reply> items, int each, long enough) {
         long bytes = 0;
-        for (int i = 0; i < items.size() && bytes <= enough; i++) {
+        for (int i = 0; i < count && bytes <= enough; i++) {
             Reply item = items.get(i);
             bytes += Math.max(each, ofLine(item)) + of(item, each, enough - bytes);
         }

@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.value.Picks;
 import io.meridian.engine.value.Value;
@@ -85,7 +86,7 @@ public final class RandomPick {
             int available = size.applyAsInt(value.get());
             keys.chargeWork(count < 0 ? Math.min(-count, Reply.ITEMS_MAX) : Math.min(count, available));
             Reply.checkItems(Math.min(count, available) * (withValues ? 2 : 1));
-            List<Reply> picked = new ArrayList<>();
+            List<Reply> picked = new ReplyItems();
             long[] bytes = {0};
             visit.visit(value.get(), Picks.forCount(keys::draw, count, available), (name, paired) -> {
                 picked.add(new Reply.Bulk(name));

@@ -8,6 +8,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ArgReader;
@@ -15,7 +16,6 @@ import io.meridian.engine.option.LateOptions;
 import io.meridian.engine.value.Value;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -78,7 +78,7 @@ public record ScanOptions(Optional<Glob> match, long count, Optional<Bytes> type
             ScanOptions options = late.checked();
             long max = Math.min(options.count(), scanned == Target.MEMBERS ? Reply.ITEMS_MAX : Reply.ITEMS_MAX / 2);
             boolean namesOnly = scanned == Target.MEMBERS || options.noValues();
-            List<Reply> items = new ArrayList<>();
+            List<Reply> items = new ReplyItems();
             long next = scan.scan(value.get(), cursor, max, (name, paired) -> {
                 keys.chargeWork(1);
                 if (options.matches(keys, name)) {

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.ReplySize;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +75,12 @@ public final class RetainedReply {
     }
 
     private void measure(List<Reply> items) {
-        for (Reply item : items) {
-            measure(item);
+        ReplyItems.Tail tail = ReplyItems.tailOf(items);
+        for (int i = 0; i < items.size() - tail.count(); i++) {
+            measure(items.get(i));
         }
+        countedBytes += (long) ITEM_BYTES * tail.count() + tail.bytes();
+        arrayBytes += tail.arrayBytes();
     }
 
     // Compares references, because adjacent items are often slices of the same array.

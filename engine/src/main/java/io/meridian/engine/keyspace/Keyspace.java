@@ -9,6 +9,7 @@ import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.value.Value;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -89,6 +90,22 @@ public interface Keyspace extends KeyspaceView {
      * @param work reports its actual work through {@link #chargeWork}; must not change any key or value
      */
     <T> T prepare(long elements, Supplier<T> work);
+
+    /**
+     * Like {@link #prepare}, between {@link #findToChange} and the change of that key. The command must not have
+     * changed anything yet.
+     */
+    <T> T prepareChange(Bytes key, long elements, Supplier<T> work);
+
+    /**
+     * Changes many elements of a value from {@link #findToChange}, under the rules of {@link #prepareChange}.
+     *
+     * <p>If it pays and memory is free, a duplicate is changed while readers continue, and then replaces the value. The
+     * caller must therefore not use the value afterwards. It must still call {@link #changed}.
+     *
+     * @param change must change nothing but the value that it receives
+     */
+    <V extends Value, T> T changeInBulk(Bytes key, V value, long elements, Function<V, T> change);
 
     /**
      * Reserves memory that the command will allocate beyond its own arguments, as SETRANGE or COPY can.

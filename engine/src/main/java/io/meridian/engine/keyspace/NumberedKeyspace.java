@@ -12,7 +12,9 @@ import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The {@link Keyspace} that one mutation reads and changes. */
@@ -22,6 +24,9 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     /** Events are forwarded to nodes without a replica, and version 0.1.0 does not know the event "new". */
     private static final int NEW_EVENT_LEVEL = 2;
+
+    /** The most that a bulk change duplicates per changed element; that takes a few times as long as the change. */
+    private static final long DUPLICATED_BYTES_PER_ELEMENT = 16 << 10;
 
     private final long version;
 
@@ -137,6 +142,38 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
         return elements > GroupKeys.SHORT_WORK_MAX && keys.isAtomic() && !keys.suspendsExpiry()
                 ? keys.readers().amongOtherDatabases(database, work)
                 : keys.prepare(elements, work);
+    }
+
+    @Override
+    public <T> T prepareChange(Bytes key, long elements, Supplier<T> work) {
+        T result = prepare(elements, work);
+        if (elements > GroupKeys.SHORT_WORK_MAX) {
+            // A move may have read the key meanwhile, and must learn of the change again.
+            held().beforeChange(key, entryOf(key));
+        }
+        return result;
+    }
+
+    @Override
+    public <V extends Value, T> T changeInBulk(Bytes key, V value, long elements, Function<V, T> change) {
+        if (elements <= GroupKeys.SHORT_WORK_MAX
+                || value.duplicateBytes() > elements * DUPLICATED_BYTES_PER_ELEMENT
+                || !keys.budget().hasRoomFor(value.duplicateBytes())) {
+            return change.apply(value);
+        }
+        record Changed<T>(Value value, T result) {}
+        Changed<T> changed = prepareChange(key, elements, () -> {
+            // A duplicate has the type of its original.
+            @SuppressWarnings("unchecked")
+            V duplicate = (V) value.duplicate();
+            return new Changed<>(duplicate, change.apply(duplicate));
+        });
+        entryOf(key).value = changed.value();
+        return changed.result();
+    }
+
+    private KeyEntry entryOf(Bytes key) {
+        return (KeyEntry) Objects.requireNonNull(slotOf(key));
     }
 
     @Override

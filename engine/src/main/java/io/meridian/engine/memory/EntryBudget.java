@@ -272,6 +272,11 @@ public final class EntryBudget {
         }
     }
 
+    /** Whether the free memory allows for a temporary allocation, which no reply may depend on. */
+    public boolean hasRoomFor(long bytes) {
+        return bytes <= budget.bytes - budget.taken;
+    }
+
     /** Whether the current budget is 0, in which case commands that may allocate are rejected. */
     public boolean isExhausted() {
         return budget.bytes == 0;

@@ -53,12 +53,16 @@ public class FieldStore {
         this.seed = seed;
     }
 
-    /** Creates a copy; later changes to either store do not affect the other. */
-    protected FieldStore(FieldStore other) {
+    /**
+     * Creates a copy; later changes to either store do not affect the other.
+     *
+     * @param withIndex whether it is a {@link Value#duplicate} rather than {@link Value#frozen}
+     */
+    protected FieldStore(FieldStore other, boolean withIndex) {
         this.seed = other.seed;
         this.packed = other.packed;
         this.packedCount = other.packedCount;
-        this.table = other.table == null ? null : other.table.copy();
+        this.table = other.table == null ? null : withIndex ? other.table.duplicate() : other.table.copy();
     }
 
     public final long seed() {
@@ -109,6 +113,11 @@ public class FieldStore {
             abandonOrder();
         }
         return isNew;
+    }
+
+    /** See {@link FieldTable#addShared}; only for the hashtable encoding. */
+    public final boolean addShared(Bytes field) {
+        return Objects.requireNonNull(table).addShared(field);
     }
 
     /** Removes a field; returns whether it existed. */
@@ -210,7 +219,17 @@ public class FieldStore {
 
     /** A copy with the guarantees of {@link Value#frozen}. */
     public FieldStore frozen() {
-        return new FieldStore(this);
+        return new FieldStore(this, false);
+    }
+
+    /** A copy with the guarantees of {@link Value#duplicate}. */
+    public FieldStore duplicate() {
+        return new FieldStore(this, true);
+    }
+
+    /** See {@link Value#duplicateBytes}. */
+    public long duplicateBytes() {
+        return OBJECT_BYTES + (table == null ? 0 : table.duplicateBytes());
     }
 
     /**

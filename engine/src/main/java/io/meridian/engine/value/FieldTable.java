@@ -11,17 +11,21 @@ import org.jspecify.annotations.Nullable;
  * Fields and their values in a dense array, indexed by a keyed hash of the field.
  *
  * <p>Each field shares one immutable array with its value. The index only speeds up lookups and never affects a reply,
- * so copies omit it and rebuild it on demand.
+ * so a {@link #copy} omits it and rebuilds it on demand. A large table splits both the entries and the index into
+ * several arrays, so that no write has to move them all (ADR 0095).
  */
 public final class FieldTable {
+    /** The size above which a table is split. */
+    static final int FLAT_SIZE_MAX = 1 << 17;
+
+    // The size below which it is flat again.
+    private static final int SPLIT_SIZE_MIN = FLAT_SIZE_MAX / 8 * 5;
     private static final int ENTRIES_MIN = 8;
-    private static final int SLOTS_MIN = 16;
     // This object and its hash.
     private static final int OBJECT_BYTES = 48 + 24;
-    private static final int TAG_SHIFT = 32;
-    private static final long POSITION_MASK = (1L << TAG_SHIFT) - 1;
     // Fills the positions after the last entry, so that removed entries can be garbage collected.
     private static final byte[] NO_ENTRY = {};
+    private static final byte[][] NO_ENTRIES = {};
 
     private final SipHash hash;
     private byte[][] entries;
@@ -31,28 +35,58 @@ public final class FieldTable {
     private long arrayBytes;
     private boolean ordered = true;
 
-    // Open addressing with linear probing. A slot holds the field's tag (32 hash bits) above its position plus one, or
-    // 0 if it is free. Volatile because readers build it lazily under the shared lock; concurrent builds give the same
-    // result.
+    // The index; see Slots. Volatile because readers build it lazily under the shared lock; concurrent builds give the
+    // same result.
     private volatile long @Nullable [] slots;
+    // If present, it replaces the entries and the slots.
+    private @Nullable Split split;
+
+    /** The entries and the index of a large table; one reference to both keeps small tables at 48 bytes. */
+    private static final class Split {
+        final EntryPages entries;
+        // Built lazily, like the slots.
+        volatile @Nullable SegmentedIndex index;
+
+        Split(EntryPages entries, @Nullable SegmentedIndex index) {
+            this.entries = entries;
+            this.index = index;
+        }
+    }
 
     public FieldTable(SipHash hash, int capacity) {
         this.hash = hash;
-        this.entries = new byte[Math.max(ENTRIES_MIN, capacity)][];
+        this.entries = new byte[Math.clamp(capacity, ENTRIES_MIN, FLAT_SIZE_MAX)][];
     }
 
-    private FieldTable(FieldTable other) {
+    private FieldTable(FieldTable other, boolean withIndex) {
         this.hash = other.hash;
-        this.entries = Arrays.copyOf(other.entries, Math.max(ENTRIES_MIN, other.size));
         this.size = other.size;
         this.entryBytes = other.entryBytes;
         this.arrayBytes = other.arrayBytes;
         this.ordered = other.ordered;
+        if (other.split == null) {
+            this.entries = Arrays.copyOf(other.entries, Math.max(ENTRIES_MIN, other.size));
+            this.slots = withIndex ? other.slots().clone() : null;
+        } else {
+            this.entries = NO_ENTRIES;
+            this.split = new Split(
+                    other.split.entries.copy(), withIndex ? new SegmentedIndex(other.indexOf(other.split)) : null);
+        }
     }
 
-    /** A shallow copy, which shares the entries. */
+    /** A shallow copy for iteration, which shares the entries and has no index yet. */
     public FieldTable copy() {
-        return new FieldTable(this);
+        return new FieldTable(this, false);
+    }
+
+    /** A shallow copy with an index of its own, which is much cheaper to copy than to rebuild. */
+    public FieldTable duplicate() {
+        return new FieldTable(this, true);
+    }
+
+    /** The most heap bytes that a {@link #duplicate} takes besides the entries that it shares. */
+    public long duplicateBytes() {
+        return memoryBytes() - arrayBytes;
     }
 
     public int size() {
@@ -67,16 +101,24 @@ public final class FieldTable {
     /** The heap bytes, computed from the size alone; spare capacity from growing and shrinking is ignored. */
     public long memoryBytes() {
         // The reference array has a quarter of spare capacity on average.
-        return OBJECT_BYTES + HeapBytes.array(size * 5L) + HeapBytes.array(slotsFor(size) * 8L) + arrayBytes;
+        return OBJECT_BYTES + HeapBytes.array(size * 5L) + HeapBytes.array(Slots.lengthFor(size) * 8L) + arrayBytes;
     }
 
     public Bytes fieldAt(int position) {
-        return fieldOf(entries[position]);
+        return fieldOf(entryAt(position));
     }
 
     /** The immutable array of a field and its value, which callers may keep. */
     public byte[] entryAt(int position) {
-        return entries[position];
+        return split == null ? entries[position] : split.entries.get(position);
+    }
+
+    private void storeAt(int position, byte[] entry) {
+        if (split == null) {
+            entries[position] = entry;
+        } else {
+            split.entries.set(position, entry);
+        }
     }
 
     /** The field in an entry. */
@@ -86,46 +128,57 @@ public final class FieldTable {
     }
 
     public Bytes valueAt(int position) {
-        byte[] entry = entries[position];
+        byte[] entry = entryAt(position);
         int start = fieldStart(entry) + fieldLength(entry);
         return Bytes.of(entry, start, entry.length - start);
     }
 
     /** A field's position, or -1 if it is missing. */
     public int find(Bytes field) {
-        int tag = tagOf(field);
-        long[] index = slots();
+        return find(tagOf(field), field);
+    }
+
+    private int find(int tag, Bytes field) {
+        long[] index = slotsOf(tag);
         int slot = slotOf(index, tag, field);
-        return slot < 0 ? -1 : positionIn(index[slot]);
+        return slot < 0 ? -1 : Slots.position(index[slot]);
     }
 
     /** Sets a field; a new field goes to the end. Returns whether the field is new. */
     public boolean set(Bytes field, Bytes value) {
         int tag = tagOf(field);
-        long[] index = slots();
-        int slot = slotOf(index, tag, field);
-        if (slot >= 0) {
-            int position = positionIn(index[slot]);
+        int position = find(tag, field);
+        if (position >= 0) {
             // Skip an equal value: comparing is cheaper than the garbage from a new array.
             if (!valueAt(position).equals(value)) {
                 replaceAt(position, entryOf(field, value));
             }
             return false;
         }
-        append(entryOf(field, value), tag, index);
+        append(entryOf(field, value), tag);
         return true;
+    }
+
+    /** Adds a field without a value unless it exists, and returns whether it is new; see {@link #sharedEntryOf}. */
+    public boolean addShared(Bytes field) {
+        int tag = tagOf(field);
+        boolean isNew = find(tag, field) < 0;
+        if (isNew) {
+            append(sharedEntryOf(field, Bytes.EMPTY), tag);
+        }
+        return isNew;
     }
 
     /** Replaces the entry at a position with one for the same field, and takes ownership of it. */
     public void replaceAt(int position, byte[] entry) {
-        discount(entries[position]);
+        discount(entryAt(position));
         count(entry);
-        entries[position] = entry;
+        storeAt(position, entry);
     }
 
     /**
      * Whether fields stay in insertion order. If so, a removal shifts the later fields in O(n); otherwise the last
-     * field fills the gap.
+     * field fills the gap. A table that has been large is never ordered.
      */
     public boolean isOrdered() {
         return ordered;
@@ -138,33 +191,45 @@ public final class FieldTable {
 
     /** Removes a field; returns whether it existed. */
     public boolean remove(Bytes field) {
-        long[] index = slots();
-        int slot = slotOf(index, tagOf(field), field);
+        int tag = tagOf(field);
+        long[] index = slotsOf(tag);
+        int slot = slotOf(index, tag, field);
         if (slot < 0) {
             return false;
         }
-        int position = positionIn(index[slot]);
-        discount(entries[position]);
-        close(index, slot);
+        int position = Slots.position(index[slot]);
+        discount(entryAt(position));
+        if (split == null) {
+            Slots.free(index, slot);
+        } else {
+            indexOf(split).remove(tag, slot);
+        }
         int last = size - 1;
         if (ordered) {
             System.arraycopy(entries, position + 1, entries, position, last - position);
             for (int i = 0; i < index.length; i++) {
-                if (index[i] != 0 && positionIn(index[i]) > position) {
+                if (Slots.position(index[i]) > position) {
                     index[i]--;
                 }
             }
         } else if (position != last) {
-            int moved = slotOf(index, tagOf(fieldAt(last)), fieldAt(last));
-            entries[position] = entries[last];
-            index[moved] = (index[moved] & ~POSITION_MASK) | (position + 1);
+            moveLastTo(position);
         }
         size = last;
-        clearLast(index);
+        storeAt(last, NO_ENTRY);
+        shrinkIfSparse();
         return true;
     }
 
-    /** Moves a field to another position, shifting the fields in between; O(n). */
+    private void moveLastTo(int position) {
+        Bytes field = fieldAt(size - 1);
+        int tag = tagOf(field);
+        long[] index = slotsOf(tag);
+        index[slotOf(index, tag, field)] = Slots.of(tag, position);
+        storeAt(position, entryAt(size - 1));
+    }
+
+    /** Moves a field of an ordered table to another position, shifting the fields in between; O(n). */
     public void move(int from, int to) {
         byte[] entry = entries[from];
         int step = Integer.signum(to - from);
@@ -172,7 +237,7 @@ public final class FieldTable {
         entries[to] = entry;
         long[] index = slots();
         for (int i = 0; i < index.length; i++) {
-            int position = positionIn(index[i]);
+            int position = Slots.position(index[i]);
             if (position == from) {
                 index[i] += to - from;
             } else if (position >= Math.min(from, to) && position <= Math.max(from, to)) {
@@ -181,43 +246,64 @@ public final class FieldTable {
         }
     }
 
-    /** Throws CorruptBytesException if a field occurs twice. */
+    /** Builds the index now, instead of at the first lookup. Throws CorruptBytesException if a field occurs twice. */
     public void checkDistinct() {
-        // Look up each field before inserting it; inserting many equal fields first would take quadratic time.
-        long[] index = new long[slotsFor(size)];
-        for (int i = 0; i < size; i++) {
-            Bytes field = fieldAt(i);
-            int tag = tagOf(field);
-            if (slotOf(index, tag, field) >= 0) {
-                throw new CorruptBytesException("duplicate field");
-            }
-            place(index, tag, i + 1);
+        if (split == null) {
+            slots = builtSlots();
+        } else {
+            split.index = builtIndex();
         }
-        slots = index;
     }
 
     /** Appends a field without checking whether it exists. */
     public void append(Bytes field, Bytes value) {
-        long[] index = slots;
-        append(entryOf(field, value), index == null ? 0 : tagOf(field), index);
+        append(entryOf(field, value));
     }
 
-    private void append(byte[] entry, int tag, long @Nullable [] index) {
-        if (size == entries.length) {
-            entries = Arrays.copyOf(entries, size + (size >> 1));
+    /** Appends an entry without checking whether its field exists. */
+    public void append(byte[] entry) {
+        boolean hasIndex = split == null ? slots != null : split.index != null;
+        append(entry, hasIndex ? tagOf(fieldOf(entry)) : 0);
+    }
+
+    private void append(byte[] entry, int tag) {
+        if (split == null && size == entries.length) {
+            grow();
         }
-        entries[size++] = entry;
+        long slot = Slots.of(tag, size);
+        storeAt(size++, entry);
         count(entry);
-        if (index == null) {
+        if (split != null) {
+            SegmentedIndex index = split.index;
+            if (index != null) {
+                index.add(slot);
+            }
             return;
         }
-        // Keep the index at most three quarters full.
-        long[] grown = index;
-        if (size > index.length - (index.length >> 2)) {
-            grown = resized(index, index.length * 2);
-            slots = grown;
+        long[] index = slots;
+        if (index != null) {
+            if (Slots.isCrowded(index, size)) {
+                index = Slots.resized(index, index.length * 2);
+                slots = index;
+            }
+            Slots.place(index, slot);
         }
-        place(grown, tag, size);
+    }
+
+    private void grow() {
+        if (size < FLAT_SIZE_MAX) {
+            entries = Arrays.copyOf(entries, Math.min(FLAT_SIZE_MAX, size + (size >> 1)));
+            return;
+        }
+        EntryPages pages = new EntryPages();
+        for (int i = 0; i < size; i++) {
+            pages.set(i, entries[i]);
+        }
+        long[] index = slots;
+        split = new Split(pages, index == null ? null : SegmentedIndex.of(index, size));
+        entries = NO_ENTRIES;
+        slots = null;
+        ordered = false;
     }
 
     private void count(byte[] entry) {
@@ -230,94 +316,87 @@ public final class FieldTable {
         arrayBytes -= HeapBytes.array(entry.length);
     }
 
-    private static long[] resized(long[] old, int length) {
-        long[] index = new long[length];
-        for (long slot : old) {
-            if (slot != 0) {
-                place(index, (int) (slot >>> TAG_SHIFT), (int) slot);
+    private void shrinkIfSparse() {
+        if (split == null) {
+            if (size < entries.length >> 1 && entries.length > ENTRIES_MIN) {
+                entries = Arrays.copyOf(entries, Math.max(ENTRIES_MIN, size + (size >> 2)));
             }
+            long[] index = slots();
+            if (Slots.isSparse(index, size)) {
+                slots = Slots.resized(index, index.length >> 1);
+            }
+        } else if (size >= SPLIT_SIZE_MIN) {
+            split.entries.trimAfter(size);
+        } else {
+            entries = new byte[size + (size >> 2)][];
+            for (int i = 0; i < size; i++) {
+                entries[i] = split.entries.get(i);
+            }
+            slots = indexOf(split).flattened(size);
+            split = null;
         }
-        return index;
     }
 
-    /**
-     * Clears the vacated position, and shrinks the arrays if they are sparse.
-     *
-     * <p>A halved index is five eighths full and doubles again only after 20% more fields, so adding and removing one
-     * field cannot cause repeated resizing.
-     */
-    private void clearLast(long[] index) {
-        entries[size] = NO_ENTRY;
-        if (size < entries.length >> 1 && entries.length > ENTRIES_MIN) {
-            entries = Arrays.copyOf(entries, Math.max(ENTRIES_MIN, size + (size >> 2)));
-        }
-        if (size < (index.length >> 4) * 5 && index.length > SLOTS_MIN) {
-            slots = resized(index, index.length >> 1);
-        }
+    /** The part of the index that a tag belongs in. */
+    private long[] slotsOf(int tag) {
+        return split == null ? slots() : indexOf(split).slotsOf(tag);
     }
 
     private long[] slots() {
         long[] index = slots;
         if (index == null) {
-            index = new long[slotsFor(size)];
-            for (int i = 0; i < size; i++) {
-                place(index, tagOf(fieldAt(i)), i + 1);
-            }
+            index = builtSlots();
             slots = index;
         }
         return index;
     }
 
-    /** The smallest power of two that is at most three quarters full at this size. */
-    private static int slotsFor(int size) {
-        int needed = (int) ((size * 4L + 2) / 3);
-        return Math.max(SLOTS_MIN, Integer.highestOneBit(needed - 1) << 1);
+    private SegmentedIndex indexOf(Split large) {
+        SegmentedIndex index = large.index;
+        if (index == null) {
+            index = builtIndex();
+            large.index = index;
+        }
+        return index;
+    }
+
+    private long[] builtSlots() {
+        long[] index = new long[Slots.lengthFor(size)];
+        for (int i = 0; i < size; i++) {
+            int tag = tagOf(fieldAt(i));
+            Slots.place(index, newSlot(index, tag, i));
+        }
+        return index;
+    }
+
+    private SegmentedIndex builtIndex() {
+        SegmentedIndex index = new SegmentedIndex(size);
+        for (int i = 0; i < size; i++) {
+            int tag = tagOf(fieldAt(i));
+            index.add(newSlot(index.slotsOf(tag), tag, i));
+        }
+        return index;
+    }
+
+    // Looks up the field first: inserting many equal fields would take quadratic time.
+    private long newSlot(long[] index, int tag, int position) {
+        if (slotOf(index, tag, fieldAt(position)) >= 0) {
+            throw new CorruptBytesException("duplicate field");
+        }
+        return Slots.of(tag, position);
     }
 
     private int tagOf(Bytes field) {
-        return (int) (hash.hash(field) >>> TAG_SHIFT);
+        return Slots.tag(hash.hash(field));
     }
 
     private int slotOf(long[] index, int tag, Bytes field) {
-        int mask = index.length - 1;
-        for (int slot = tag & mask; index[slot] != 0; slot = (slot + 1) & mask) {
-            if ((int) (index[slot] >>> TAG_SHIFT) == tag && holds(entries[positionIn(index[slot])], field)) {
+        for (int slot = Slots.home(index, tag); index[slot] != 0; slot = Slots.next(index, slot)) {
+            if (Slots.tag(index[slot]) == tag && holds(entryAt(Slots.position(index[slot])), field)) {
                 return slot;
             }
         }
         return -1;
-    }
-
-    private static int positionIn(long slot) {
-        return (int) slot - 1;
-    }
-
-    private static void place(long[] index, int tag, int positionPlusOne) {
-        int mask = index.length - 1;
-        int slot = tag & mask;
-        while (index[slot] != 0) {
-            slot = (slot + 1) & mask;
-        }
-        index[slot] = ((long) tag << TAG_SHIFT) | positionPlusOne;
-    }
-
-    // Knuth, TAOCP vol. 3, 6.4, algorithm R: closes the gap so that no probe sequence ends early.
-    private static void close(long[] index, int slot) {
-        int mask = index.length - 1;
-        int gap = slot;
-        int next = slot;
-        while (true) {
-            next = (next + 1) & mask;
-            if (index[next] == 0) {
-                break;
-            }
-            int home = (int) (index[next] >>> TAG_SHIFT) & mask;
-            if (((next - home) & mask) >= ((next - gap) & mask)) {
-                index[gap] = index[next];
-                gap = next;
-            }
-        }
-        index[gap] = 0;
     }
 
     /** Makes the entry of a field with its value: {@code fieldLength:varint field value}. */
@@ -328,6 +407,23 @@ public final class FieldTable {
         field.copyTo(entry, header);
         value.copyTo(entry, header + field.length());
         return entry;
+    }
+
+    /**
+     * Like {@link #entryOf}, but returns the field's own array if that already is this entry. A result that is built
+     * from other values then shares their entries, and gives the collector no new objects to copy.
+     *
+     * @param field must come from a stored value, so that its array never changes
+     */
+    public static byte[] sharedEntryOf(Bytes field, Bytes value) {
+        byte[] array = field.array();
+        int start = Packed.varintBytes(field.length());
+        int end = start + field.length();
+        boolean isEntry = field.offset() == start
+                && array.length - end == value.length()
+                && fieldLength(array) == field.length()
+                && value.contentEquals(array, end, array.length);
+        return isEntry ? array : entryOf(field, value);
     }
 
     private static int fieldLength(byte[] entry) {

@@ -3,15 +3,18 @@ package io.meridian.engine.value;
 
 import java.util.Arrays;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted list of immutable arrays, with O(log n) lookup by index or by predicate.
  *
  * <p>The arrays are stored in chunks. A Fenwick tree (Fenwick 1994) over the chunk lengths gives the number of entries
- * before a chunk.
+ * before a chunk. Copies of a long list share its chunks until they change.
  */
 public final class SortedEntries {
     private static final int CHUNK_MAX = 256;
+    // Up to this many chunks are copied at once, which saves the flags and takes microseconds.
+    private static final int COPIED_CHUNKS_MAX = 16;
     // This object and its three arrays, sized for one chunk.
     private static final int OBJECT_BYTES = 40 + 3 * 24;
     // An empty chunk array, and the chunk's elements in the three arrays.
@@ -23,6 +26,8 @@ public final class SortedEntries {
     private int size;
     // sums[i] is the sum of the lengths of the chunks from i - lowestBit(i), inclusive, to i, exclusive.
     private int[] sums;
+    // Whether each chunk may belong to a copy too, and must not be changed; null if none does.
+    private boolean @Nullable [] isShared;
 
     /** @param sorted the entries in order; the outer array is copied */
     public SortedEntries(byte[][] sorted) {
@@ -42,12 +47,34 @@ public final class SortedEntries {
     private SortedEntries(SortedEntries other) {
         this.count = other.count;
         this.chunks = new byte[Math.max(1, count)][][];
-        for (int i = 0; i < count; i++) {
-            chunks[i] = Arrays.copyOf(other.chunks[i], other.lengths[i]);
+        if (count <= COPIED_CHUNKS_MAX) {
+            for (int i = 0; i < count; i++) {
+                chunks[i] = Arrays.copyOf(other.chunks[i], other.lengths[i]);
+            }
+        } else {
+            System.arraycopy(other.chunks, 0, chunks, 0, count);
+            this.isShared = allShared(chunks.length);
+            // The shared lock suffices: readers ignore the flags, and concurrent copies set the same ones.
+            other.isShared = allShared(other.chunks.length);
         }
         this.lengths = Arrays.copyOf(other.lengths, chunks.length);
         this.size = other.size;
         this.sums = other.sums.clone();
+    }
+
+    private static boolean[] allShared(int length) {
+        boolean[] flags = new boolean[length];
+        Arrays.fill(flags, true);
+        return flags;
+    }
+
+    /** A chunk's array, which is copied first if it is shared. */
+    private byte[][] toChange(int chunk) {
+        if (isShared != null && isShared[chunk]) {
+            chunks[chunk] = chunks[chunk].clone();
+            isShared[chunk] = false;
+        }
+        return chunks[chunk];
     }
 
     /** A shallow copy, which shares the entries. */
@@ -141,7 +168,7 @@ public final class SortedEntries {
     /** Replaces an entry with one that sorts at the same index. */
     public void replace(int index, byte[] entry) {
         int chunk = chunkAt(index);
-        chunks[chunk][index - before(chunk)] = entry;
+        toChange(chunk)[index - before(chunk)] = entry;
     }
 
     /** Inserts an entry before the entry that is now at this index. */
@@ -166,7 +193,7 @@ public final class SortedEntries {
                 at -= left;
             }
         }
-        byte[][] entries = chunks[chunk];
+        byte[][] entries = toChange(chunk);
         int length = lengths[chunk];
         if (length == entries.length) {
             entries = Arrays.copyOf(entries, Math.min(CHUNK_MAX, length + (length >> 2) + 4));
@@ -209,7 +236,7 @@ public final class SortedEntries {
     }
 
     private void removeRange(int chunk, int from, int to) {
-        byte[][] entries = chunks[chunk];
+        byte[][] entries = toChange(chunk);
         int length = lengths[chunk];
         System.arraycopy(entries, to, entries, from, length - to);
         int left = length - (to - from);
@@ -226,6 +253,9 @@ public final class SortedEntries {
         for (int i = 0; i < count; i++) {
             if (lengths[i] > 0) {
                 chunks[kept] = chunks[i];
+                if (isShared != null) {
+                    isShared[kept] = isShared[i];
+                }
                 lengths[kept++] = lengths[i];
             }
         }
@@ -233,6 +263,7 @@ public final class SortedEntries {
         int capacity = Math.max(1, kept + (kept >> 2));
         chunks = Arrays.copyOf(Arrays.copyOf(chunks, Math.max(1, kept)), capacity);
         lengths = Arrays.copyOf(lengths, capacity);
+        isShared = isShared == null ? null : Arrays.copyOf(isShared, capacity);
         sumUpFrom(0);
     }
 
@@ -241,6 +272,11 @@ public final class SortedEntries {
             int capacity = count + (count >> 2) + 1;
             chunks = Arrays.copyOf(chunks, capacity);
             lengths = Arrays.copyOf(lengths, capacity);
+            isShared = isShared == null ? null : Arrays.copyOf(isShared, capacity);
+        }
+        if (isShared != null) {
+            System.arraycopy(isShared, chunk + 1, isShared, chunk + 2, count - chunk - 1);
+            Arrays.fill(isShared, chunk, chunk + 2, false);
         }
         System.arraycopy(chunks, chunk + 1, chunks, chunk + 2, count - chunk - 1);
         System.arraycopy(lengths, chunk + 1, lengths, chunk + 2, count - chunk - 1);

@@ -34,6 +34,19 @@ public interface Value {
     Value frozen();
 
     /**
+     * A copy of the same type for commands to use. It has the indexes that {@link #frozen} may omit, whose rebuilding
+     * would stall the first lookup.
+     */
+    default Value duplicate() {
+        return frozen();
+    }
+
+    /** About the most heap bytes that a {@link #duplicate} takes, besides the contents that it shares. */
+    default long duplicateBytes() {
+        return memoryBytes();
+    }
+
+    /**
      * The approximate heap bytes of this value, excluding its key, for memory accounting.
      *
      * <p>It takes constant time and depends only on the content, so a value loaded from a snapshot has the same size as

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on huge values report their work early enough that other clients are not held up. */
@@ -183,6 +184,61 @@ class LongCommandsTest {
         run(line);
 
         assertThat(timesAdmitted).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SPOP set 11000, SMEMBERS set",
+        "SPOP set 12000, SMEMBERS set",
+        "ZPOPMIN zset 11000, ZRANGE zset 0 -1",
+        "ZMPOP 1 zset MAX COUNT 11000, ZRANGE zset 0 -1",
+        "ZREMRANGEBYSCORE zset 5 +inf, ZRANGE zset 0 -1",
+        "RPOP list 11000, LRANGE list 0 -1",
+        "LREM list 0 m5, LRANGE list 0 -1",
+        "LINSERT list BEFORE m5 new, LRANGE list 0 -1"
+    })
+    void readersSeeTheOldValueDuringAHeavyChange(String line, String read) {
+        Reply before = parsed(read).on(view());
+        List<Reply> seen = new ArrayList<>();
+        afterSharedWork(() -> seen.add(parsed(read).on(view())));
+
+        run(line);
+
+        assertThat(seen).containsExactly(before);
+        assertThat(parsed(read).on(view())).isNotEqualTo(before);
+    }
+
+    @Test
+    void aValueIsChangedInPlaceIfThereIsNoMemoryForADuplicate() {
+        state.readers(letIn());
+
+        apply(state, entries.withBudget(1000, ++sequence, entries.batch("SPOP set 11000")));
+
+        assertThat(timesAdmitted).isZero();
+        assertThat(parsed("SCARD set").on(view())).isEqualTo(Reply.Int.of(ELEMENTS - 11_000));
+    }
+
+    @Test
+    void watchDetectsAHeavyChangeThatWasRunning() {
+        Bytes set = Bytes.of("set");
+        AtomicLong watched = new AtomicLong();
+        afterSharedWork(() -> watched.set(view().versionOf(set)));
+
+        run("SPOP set 11000");
+
+        assertThat(watched).doesNotHaveValue(0);
+        assertThat(view().isUnchanged(set, watched.get())).isFalse();
+    }
+
+    private void afterSharedWork(Runnable reader) {
+        state.readers(new ReaderGate() {
+            @Override
+            public <T> T runShared(Supplier<T> work) {
+                T result = work.get();
+                reader.run();
+                return result;
+            }
+        });
     }
 
     @Test

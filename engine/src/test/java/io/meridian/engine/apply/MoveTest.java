@@ -21,6 +21,7 @@ import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.MoveSteps;
 import io.meridian.engine.keyspace.OutboundKeys;
+import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.Batches;
@@ -34,6 +35,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -195,6 +199,25 @@ class MoveTest {
 
         assertThat(eu.keys()).hasSizeGreaterThan(2_000).isEqualTo(before);
         assertThat(us.state.memoryBytes()).isZero();
+    }
+
+    @Test
+    void aKeyThatIsCopiedDuringItsBulkChangeIsCopiedAgain() {
+        us.run("SADD set" + IntStream.range(0, 12_000).mapToObj(i -> " " + i).collect(Collectors.joining()));
+        OutboundKeys outbound = begin(MOVED);
+        us.state.readers(new ReaderGate() {
+            @Override
+            public <T> T runShared(Supplier<T> work) {
+                copy(outbound);
+                return work.get();
+            }
+        });
+
+        us.run("SPOP set 11000");
+        assertThat(outbound.isScanComplete()).isTrue();
+        end(outbound, MOVED);
+
+        assertThat(eu.run("SCARD set")).isEqualTo(Reply.Int.of(1000));
     }
 
     private void writeRandomly(Draw draw, int commands) {

@@ -138,7 +138,7 @@ public final class KeyCommands {
             keys.reserve(value.get().memoryBytes());
             long workUnits = value.get().memoryBytes() / ELEMENT_BYTES;
             keys.chargeWork(workUnits);
-            Value copy = keys.prepare(workUnits, value.get()::frozen);
+            Value copy = keys.prepare(workUnits, value.get()::duplicate);
             target.put(to, copy, keys.expiryOf(from).orElse(Keyspace.NEVER));
             return Reply.ONE;
         };

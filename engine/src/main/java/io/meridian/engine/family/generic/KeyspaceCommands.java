@@ -17,6 +17,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.collection.ScanOptions;
 import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
@@ -30,7 +31,6 @@ import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.option.ScanCursor;
 import io.meridian.engine.value.Value;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -80,7 +80,7 @@ public final class KeyspaceCommands {
         Glob glob = Glob.of(pattern);
         return keys -> {
             keys.chargeWork(keys.size());
-            List<Reply> found = new ArrayList<>();
+            List<Reply> found = new ReplyItems();
             BiPredicate<Bytes, Value> collect = (key, value) -> {
                 keys.chargeWork(matchesAll ? 0 : glob.workUnits(key));
                 if (matchesAll || glob.matches(key)) {
@@ -110,10 +110,10 @@ public final class KeyspaceCommands {
             // If the database spans several groups, the client's node tracks the layout generation instead.
             long generation = keys.partialOwnership() == null ? keys.generation() : 0;
             long cursor = ScanCursor.of(given, generation).position();
-            List<Reply> found = new ArrayList<>();
-            long[] bytes = {0};
             long batchSize = count;
             while (true) {
+                List<Reply> found = new ReplyItems();
+                long[] bytes = {0};
                 keys.chargeWork(Math.min(batchSize, keys.size()));
                 long next = keys.scan(cursor, (int) batchSize, (key, value) -> {
                     if (options.matches(keys, key) && hasType(keys, value, options.type())) {
@@ -129,8 +129,6 @@ public final class KeyspaceCommands {
                     return ScanOptions.reply(new ScanCursor(0, next).number(generation), found);
                 }
                 batchSize = Math.max(1, Math.min(batchSize, keys.size()) / 2);
-                found.clear();
-                bytes[0] = 0;
             }
         };
     }

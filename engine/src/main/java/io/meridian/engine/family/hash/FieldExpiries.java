@@ -25,6 +25,11 @@ sealed interface FieldExpiries permits ListpackExpiries, HashtableExpiries {
     /** A copy that is unaffected by later changes. */
     FieldExpiries copy();
 
+    /** A copy with the guarantees of {@link io.meridian.engine.value.Value#duplicate}. */
+    default FieldExpiries duplicate() {
+        return copy();
+    }
+
     /** The heap size, as {@link io.meridian.engine.value.Value#memoryBytes} counts it. */
     long memoryBytes();
 

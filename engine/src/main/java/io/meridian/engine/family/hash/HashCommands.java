@@ -21,6 +21,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.LongDouble;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.collection.MemberRemoval;
 import io.meridian.engine.collection.RandomPick;
 import io.meridian.engine.collection.ScanOptions;
@@ -274,7 +275,7 @@ public final class HashCommands {
         long count = (long) visible.get().size() * itemsPerField;
         Reply.checkItems(count);
         keys.chargeWork(count);
-        List<Reply> items = new ArrayList<>((int) count);
+        List<Reply> items = new ReplyItems((int) count);
         visible.get().forEach((field, value) -> collector.add(items, field, value));
         return items;
     }

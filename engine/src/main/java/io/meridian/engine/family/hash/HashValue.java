@@ -38,9 +38,9 @@ public final class HashValue extends FieldStore implements Value, Fields {
         super(seed);
     }
 
-    private HashValue(HashValue other) {
-        super(other);
-        this.expiries = other.expiries == null ? null : other.expiries.copy();
+    private HashValue(HashValue other, boolean withIndex) {
+        super(other, withIndex);
+        this.expiries = other.expiries == null ? null : withIndex ? other.expiries.duplicate() : other.expiries.copy();
     }
 
     /** The fields that have not expired at this view's time; the hash itself if none has expired. */
@@ -184,7 +184,17 @@ public final class HashValue extends FieldStore implements Value, Fields {
 
     @Override
     public HashValue frozen() {
-        return new HashValue(this);
+        return new HashValue(this, false);
+    }
+
+    @Override
+    public HashValue duplicate() {
+        return new HashValue(this, true);
+    }
+
+    @Override
+    public long duplicateBytes() {
+        return super.duplicateBytes() + (expiries == null ? 0 : expiries.memoryBytes());
     }
 
     @Override

@@ -105,6 +105,11 @@ final class HashtableExpiries implements FieldExpiries {
     }
 
     @Override
+    public HashtableExpiries duplicate() {
+        return new HashtableExpiries(expiries.duplicate());
+    }
+
+    @Override
     public long memoryBytes() {
         return KEY_BYTES + OBJECT_BYTES + expiries.memoryBytes();
     }

@@ -23,6 +23,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.collection.MemberRemoval;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
@@ -98,6 +99,9 @@ public final class ListCommands {
     private static final Reply.Failure RANK_ZERO = new Reply.Failure("ERR RANK can't be zero: use 1 to start from the "
             + "first match, 2 from the second ... or use negative to start from the end of the list");
 
+    /** More elements than this are popped by reading a range, which lets readers continue, and trimming the list. */
+    private static final int POPPED_SINGLY_MAX = 1000;
+
     private ListCommands() {}
 
     /** One end of a list; LEFT is where index 0 is. */
@@ -164,7 +168,8 @@ public final class ListCommands {
                 return Reply.ZERO;
             }
             keys.chargeWork(list.get().size());
-            long index = list.get().indexOf(pivot);
+            long index =
+                    keys.prepareChange(key, list.get().size(), () -> list.get().indexOf(pivot));
             if (index < 0) {
                 return Reply.Int.of(-1);
             }
@@ -275,14 +280,37 @@ public final class ListCommands {
     private static Reply popAll(Keyspace keys, Bytes key, ListValue list, End end, long count) {
         long wanted = Math.min(count, list.size());
         MemberRemoval.checkPops(keys, wanted, false);
-        int popped = (int) wanted;
-        List<Reply> elements = new ArrayList<>(popped);
-        for (int i = 0; i < popped; i++) {
-            elements.add(new Reply.Bulk(end.pop(list)));
-        }
+        List<Reply> elements = wanted > POPPED_SINGLY_MAX
+                ? poppedAtOnce(keys, key, list, end, (int) wanted)
+                : poppedSingly(list, end, (int) wanted);
         keys.event(end.popped);
         keys.changed(key);
         return new Reply.Array(elements);
+    }
+
+    private static List<Reply> poppedSingly(ListValue list, End end, int count) {
+        List<Reply> elements = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            elements.add(new Reply.Bulk(end.pop(list)));
+        }
+        return elements;
+    }
+
+    private static List<Reply> poppedAtOnce(Keyspace keys, Bytes key, ListValue list, End end, int count) {
+        long from = end == End.LEFT ? 0 : list.size() - count;
+        List<Reply> elements = keys.prepareChange(key, count, () -> {
+            List<Reply> range = new ReplyItems(count);
+            list.forEach(from, from + count, element -> range.add(new Reply.Bulk(element)));
+            return end == End.LEFT ? range : reversed(range);
+        });
+        list.trim(end == End.LEFT ? count : 0, end == End.LEFT ? list.size() : from);
+        return elements;
+    }
+
+    private static List<Reply> reversed(List<Reply> items) {
+        List<Reply> reversed = new ReplyItems(items.size());
+        reversed.addAll(items.reversed());
+        return reversed;
     }
 
     /**
@@ -382,7 +410,7 @@ public final class ListCommands {
                     }
                     Reply.checkItems(to - from);
                     keys.chargeWork(to - from);
-                    List<Reply> elements = new ArrayList<>((int) (to - from));
+                    List<Reply> elements = new ReplyItems((int) (to - from));
                     list.forEach(from, to, element -> elements.add(new Reply.Bulk(element)));
                     return new Reply.Array(elements);
                 })
@@ -396,8 +424,13 @@ public final class ListCommands {
         long limit = count == 0 ? Long.MAX_VALUE : Math.abs(count);
         return (keys, at) -> {
             Optional<ListValue> list = keys.findToChange(key, ListValue.class);
-            keys.chargeWork(list.map(ListValue::size).orElse(0L));
-            long removed = list.isEmpty() ? 0 : list.get().removeEqual(element, limit, count < 0);
+            if (list.isEmpty()) {
+                return Reply.ZERO;
+            }
+            ListValue value = list.get();
+            keys.chargeWork(value.size());
+            long removed = value.apply(
+                    keys.prepareChange(key, value.size(), () -> value.removalOf(element, limit, count < 0)));
             if (removed > 0) {
                 keys.changed(key);
             }

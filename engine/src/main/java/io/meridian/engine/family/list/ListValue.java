@@ -245,13 +245,24 @@ public final class ListValue implements Value {
         }
     }
 
+    /** What a list is to become after a number of its elements are removed. */
+    static final class Removal {
+        private final ListChunk[] chunks;
+        private final long count;
+
+        private Removal(ListChunk[] chunks, long count) {
+            this.chunks = chunks;
+            this.count = count;
+        }
+    }
+
     /**
-     * Removes occurrences of an element, and returns their number.
+     * Prepares the removal of occurrences of an element, without changing the list.
      *
      * @param limit the maximum number to remove
      * @param fromLast whether to start at the tail
      */
-    public long removeEqual(Bytes element, long limit, boolean fromLast) {
+    Removal removalOf(Bytes element, long limit, boolean fromLast) {
         int chunks = deque.count();
         ListChunk[] changed = new ListChunk[chunks];
         long removed = 0;
@@ -263,13 +274,18 @@ public final class ListValue implements Value {
             changed[at] = toRemove == 0 ? chunk : chunk.without(element, fromLast ? found - toRemove : 0, toRemove);
             removed += toRemove;
         }
-        if (removed > 0) {
+        return new Removal(changed, removed);
+    }
+
+    /** Applies a removal that was prepared since the last change, and returns the number of removed elements. */
+    long apply(Removal removal) {
+        if (removal.count > 0) {
             byte[] headArray = deque.first().array;
             byte[] tailArray = deque.last().array;
-            deque.replaceAll(changed);
+            deque.replaceAll(removal.chunks);
             disownUnless(headArray, tailArray);
         }
-        return removed;
+        return removal.count;
     }
 
     /** Visits the elements in a half-open range within the list, until the visitor returns false. */

@@ -98,7 +98,7 @@ final class SetAlgebra {
         }
     }
 
-    /** Collects a result into a new set, copying the members. */
+    /** Collects a result into a new set, which shares the arrays of the members where it can. */
     private record StoredResult(Keyspace keys, SetValue set) implements Result {
         @Override
         public void workUnitsAt(long members) {
@@ -107,7 +107,7 @@ final class SetAlgebra {
 
         @Override
         public void add(Bytes member) {
-            set.add(member);
+            set.addShared(member);
             keys.checkAvailable(set.memoryBytes());
         }
 

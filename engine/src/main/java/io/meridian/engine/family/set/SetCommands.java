@@ -23,6 +23,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.collection.MemberRemoval;
 import io.meridian.engine.collection.RandomPick;
 import io.meridian.engine.collection.ScanOptions;
@@ -179,7 +180,7 @@ public final class SetCommands {
     private static Reply members(KeyspaceView keys, SetValue set) {
         Reply.checkItems(set.size());
         keys.chargeWork(set.size());
-        List<Reply> members = new ArrayList<>(set.size());
+        List<Reply> members = new ReplyItems(set.size());
         set.forEach(member -> members.add(new Reply.Bulk(member)));
         return new Reply.Members(members);
     }
@@ -228,22 +229,29 @@ public final class SetCommands {
     }
 
     private static List<Reply> popped(Keyspace keys, Bytes key, SetValue set, int count) {
-        List<Reply> picked = new ArrayList<>(count);
-        List<Bytes> members = new ArrayList<>(count);
-        set.visit(Picks.distinct(keys::draw, count, set.size()), member -> {
-            picked.add(new Reply.Bulk(member));
-            members.add(member);
-        });
         if (count == set.size()) {
+            List<Reply> all = keys.prepareChange(key, count, () -> picked(keys, set, count));
             var _ = keys.remove(key, KeyEvent.SPOP);
             keys.notifyEvent(key, KeyEvent.DEL);
+            return all;
+        }
+        List<Reply> members = keys.changeInBulk(key, set, count, changing -> {
+            List<Reply> picked = picked(keys, changing, count);
+            for (int i = 0; i < count; i++) {
+                changing.remove(((Reply.Bulk) picked.get(i)).bytes());
+            }
+            if ((long) changing.size() * REPACKING_RATIO <= count) {
+                changing.repack();
+            }
             return picked;
-        }
-        members.forEach(set::remove);
-        if ((long) set.size() * REPACKING_RATIO <= count) {
-            set.repack();
-        }
+        });
         keys.changed(key);
+        return members;
+    }
+
+    private static List<Reply> picked(Keyspace keys, SetValue set, int count) {
+        List<Reply> picked = new ReplyItems(count);
+        set.visit(Picks.distinct(keys::draw, count, set.size()), member -> picked.add(new Reply.Bulk(member)));
         return picked;
     }
 

@@ -105,6 +105,11 @@ public final class SetValue implements Value {
         return fields.set(member, Bytes.EMPTY);
     }
 
+    /** Like {@link #add}, for a member of another set, whose array this set may then share. */
+    boolean addShared(Bytes member) {
+        return (store != null && !store.isListpack()) ? store.addShared(member) : add(member);
+    }
+
     private boolean add(long number) {
         int index = integers.find(number);
         if (index >= 0) {
@@ -246,9 +251,23 @@ public final class SetValue implements Value {
 
     @Override
     public SetValue frozen() {
+        return copyWith(store == null ? null : store.frozen());
+    }
+
+    @Override
+    public SetValue duplicate() {
+        return copyWith(store == null ? null : store.duplicate());
+    }
+
+    @Override
+    public long duplicateBytes() {
+        return OBJECT_BYTES + (store == null ? 0 : store.duplicateBytes());
+    }
+
+    private SetValue copyWith(@Nullable FieldStore fields) {
         SetValue copy = new SetValue(seed);
         copy.integers = integers;
-        copy.store = store == null ? null : store.frozen();
+        copy.store = fields;
         return copy;
     }
 

@@ -122,7 +122,7 @@ final class RangeCommands {
                 result.expect(ranks(set).size());
             }
             keys.chargeWork(member.length() / Value.BYTES_PER_WORK_UNIT);
-            result.put(member, score);
+            result.putShared(member, score);
             keys.checkAvailable(result.memoryBytes());
             return true;
         });

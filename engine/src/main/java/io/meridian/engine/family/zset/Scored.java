@@ -20,6 +20,11 @@ final class Scored {
         return FieldTable.entryOf(member, bytes(score));
     }
 
+    /** The entry for a member of a stored value; see {@link FieldTable#sharedEntryOf}. */
+    static byte[] shared(Bytes member, double score) {
+        return FieldTable.sharedEntryOf(member, bytes(score));
+    }
+
     static Bytes bytes(double score) {
         byte[] value = new byte[Double.BYTES];
         write(value, 0, score);

@@ -22,6 +22,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplyItems;
 import io.meridian.engine.collection.MemberRemoval;
 import io.meridian.engine.collection.RandomPick;
 import io.meridian.engine.collection.ScanOptions;
@@ -38,7 +39,7 @@ import io.meridian.engine.option.ArgReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 
 /** The sorted set commands. */
 public final class SortedSetCommands {
@@ -123,7 +124,7 @@ public final class SortedSetCommands {
     /** Collects members, and optionally their scores, into a reply. */
     static final class MembersReply implements SortedSetValue.Visitor {
         private final boolean withScores;
-        private final List<Reply> items = new ArrayList<>();
+        private final List<Reply> items = new ReplyItems();
 
         MembersReply(boolean withScores) {
             this.withScores = withScores;
@@ -211,18 +212,17 @@ public final class SortedSetCommands {
 
     private static Mutation removeRange(Args args, By by) {
         Bytes key = args.bytesAt(1);
-        ToIntFunction<SortedSetValue> removal;
+        Function<SortedSetValue, Ranks> selection;
         if (by == By.RANK) {
             long first = args.longAt(2);
             long last = args.longAt(3);
-            removal = set -> remove(set, Ranks.between(first, last, set.size()));
+            selection = set -> Ranks.between(first, last, set.size());
         } else {
-            Range range = range(args, by);
-            removal = set -> remove(set, range.in(set));
+            selection = range(args, by)::in;
         }
         return (keys, at) -> {
             Optional<SortedSetValue> set = keys.findToChange(key, SortedSetValue.class);
-            int removed = set.isEmpty() ? 0 : removal.applyAsInt(set.get());
+            int removed = set.isEmpty() ? 0 : remove(keys, key, set.get(), selection.apply(set.get()));
             if (removed > 0) {
                 keys.changed(key);
             }
@@ -230,9 +230,13 @@ public final class SortedSetCommands {
         };
     }
 
-    private static int remove(SortedSetValue set, Ranks ranks) {
-        set.removeRanks(ranks.from(), ranks.to());
-        return ranks.size();
+    private static int remove(Keyspace keys, Bytes key, SortedSetValue set, Ranks ranks) {
+        // Removing all members takes constant time.
+        int elements = ranks.size() == set.size() ? 0 : ranks.size();
+        return keys.changeInBulk(key, set, elements, changing -> {
+            changing.removeRanks(ranks.from(), ranks.to());
+            return ranks.size();
+        });
     }
 
     private static Mutation pop(Args args, boolean lowest) {
@@ -284,16 +288,19 @@ public final class SortedSetCommands {
         int size = set.size();
         int wanted = (int) Math.min(count, size);
         MemberRemoval.checkPops(keys, wanted, true);
-        List<Reply> popped = new ArrayList<>(2 * wanted);
-        set.visit(lowest ? 0 : size - 1, lowest, (member, score) -> {
-            popped.add(new Reply.Bulk(member));
-            popped.add(new Reply.Real(score));
-            return popped.size() < 2 * wanted;
+        List<Reply> members = keys.changeInBulk(key, set, wanted, changing -> {
+            List<Reply> popped = new ReplyItems(2 * wanted);
+            changing.visit(lowest ? 0 : size - 1, lowest, (member, score) -> {
+                popped.add(new Reply.Bulk(member));
+                popped.add(new Reply.Real(score));
+                return popped.size() < 2 * wanted;
+            });
+            changing.removeRanks(lowest ? 0 : size - wanted, lowest ? wanted : size);
+            return popped;
         });
-        set.removeRanks(lowest ? 0 : size - wanted, lowest ? wanted : size);
         keys.event(lowest ? KeyEvent.ZPOPMIN : KeyEvent.ZPOPMAX);
         keys.changed(key);
-        return popped;
+        return members;
     }
 
     private static Query combined(Args args, Kind kind) {

@@ -7,11 +7,13 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
+import io.meridian.engine.SipHash;
 import io.meridian.engine.family.set.SetValue;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.option.LateOptions;
+import io.meridian.engine.value.FieldTable;
 import io.meridian.engine.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -133,41 +135,88 @@ final class SortedSetOperation {
         }
     }
 
-    /** The result. Its members are slices of the source sets, so it needs little extra memory however long they are. */
-    private static final class Result {
-        // The overhead per member: its map entry, a copy unless it comes from a table, and its slot in the reply or new
-        // set.
+    /** Collects a result into a reply or a new set. */
+    private interface Result {
+        /** Adds a member that is not in the result yet. */
+        void add(Bytes member, double score);
+
+        /** Adds a member, or aggregates its score with the one that it has. */
+        void merge(Bytes member, double score, Aggregate aggregate);
+    }
+
+    /**
+     * Collects a result for a reply. The members are slices of the source sets, so it needs little extra memory however
+     * long they are.
+     */
+    private static final class ReplyResult implements Result {
+        private final Map<Bytes, Double> scores = new LinkedHashMap<>();
+        private final boolean withScores;
+
+        ReplyResult(boolean withScores) {
+            this.withScores = withScores;
+        }
+
+        @Override
+        public void add(Bytes member, double score) {
+            scores.put(member, score);
+            Reply.checkItems(scores.size() * (withScores ? 2L : 1L));
+        }
+
+        @Override
+        public void merge(Bytes member, double score, Aggregate aggregate) {
+            Double before = scores.get(member);
+            add(member, before == null ? score : aggregate.of(before, score));
+        }
+
+        Reply reply() {
+            List<Map.Entry<Bytes, Double>> ranked = new ArrayList<>(scores.entrySet());
+            ranked.sort((one, other) -> Scored.compare(one.getKey(), one.getValue(), other.getKey(), other.getValue()));
+            SortedSetCommands.MembersReply answer = new SortedSetCommands.MembersReply(withScores);
+            ranked.forEach(entry -> answer.visit(entry.getKey(), entry.getValue()));
+            return answer.reply();
+        }
+    }
+
+    /** Collects the entries of a new set. It shares those of the source sets whose scores do not change. */
+    private static final class StoredResult implements Result {
+        // The memory that is checked per member besides its length. It decides which commands are rejected, so changing
+        // it needs a feature level.
         private static final int MEMBER_BYTES = 150;
 
-        private final Map<Bytes, Double> scores = new LinkedHashMap<>();
-        private final LongConsumer sizeCheck;
+        private final Keyspace keys;
+        private final long seed;
+        private final FieldTable members;
         private long bytes;
 
-        /**
-         * @param sizeCheck receives the result's size in bytes as it grows, and rejects the command if it is too
-         *     large
-         */
-        Result(LongConsumer sizeCheck) {
-            this.sizeCheck = sizeCheck;
+        StoredResult(Keyspace keys, long seed) {
+            this.keys = keys;
+            this.seed = seed;
+            this.members = new FieldTable(SipHash.seeded(seed), 0);
         }
 
-        /** A member's score so far; NaN if it has not been added. */
-        double score(Bytes member) {
-            return scores.getOrDefault(member, Double.NaN);
+        @Override
+        public void add(Bytes member, double score) {
+            bytes += member.length() + MEMBER_BYTES;
+            keys.checkAvailable(bytes);
+            members.append(Scored.shared(member, score));
         }
 
-        void put(Bytes member, double score) {
-            if (scores.put(member, score) == null) {
-                bytes += member.length() + MEMBER_BYTES;
-                sizeCheck.accept(bytes);
+        @Override
+        public void merge(Bytes member, double score, Aggregate aggregate) {
+            int position = members.find(member);
+            if (position < 0) {
+                add(member, score);
+                return;
+            }
+            double before = Scored.score(members.entryAt(position));
+            double after = aggregate.of(before, score);
+            if (Double.compare(before, after) != 0) {
+                members.replaceAt(position, Scored.shared(member, after));
             }
         }
 
-        /** The members in sorted set order. */
-        List<Map.Entry<Bytes, Double>> ranked() {
-            List<Map.Entry<Bytes, Double>> ranked = new ArrayList<>(scores.entrySet());
-            ranked.sort((one, other) -> Scored.compare(one.getKey(), one.getValue(), other.getKey(), other.getValue()));
-            return ranked;
+        SortedSetValue set() {
+            return SortedSetValue.inRankOrder(seed, members);
         }
     }
 
@@ -264,22 +313,18 @@ final class SortedSetOperation {
     /** Returns the result as a reply. */
     Reply reply(KeyspaceView view) {
         List<Source> sources = find(view);
-        boolean withScores = options.checked().withScores;
-        long[] members = {0};
-        Result result = new Result(_ -> Reply.checkItems(++members[0] * (withScores ? 2 : 1)));
+        ReplyResult result = new ReplyResult(options.checked().withScores);
         run(sources, result, view::chargeWork);
-        SortedSetCommands.MembersReply answer = new SortedSetCommands.MembersReply(withScores);
-        result.ranked().forEach(entry -> answer.visit(entry.getKey(), entry.getValue()));
-        return answer.reply();
+        return result.reply();
     }
 
     /** Builds a new sorted set from the result. */
     SortedSetValue build(Keyspace view, long seed) {
         List<Source> sources = find(view);
         return view.prepare(workUnits(sources), () -> {
-            Result result = new Result(view::checkAvailable);
+            StoredResult result = new StoredResult(view, seed);
             run(sources, result, view::chargeWork);
-            return SortedSetValue.of(seed, result.ranked());
+            return result.set();
         });
     }
 
@@ -307,7 +352,7 @@ final class SortedSetOperation {
             case INTERSECTION, COUNT -> {
                 checkRepeated(sources, _ -> sources.getFirst().workUnits());
                 visitIntersection(sources, workUnits, (member, score) -> {
-                    result.put(member, score);
+                    result.add(member, score);
                     return true;
                 });
             }
@@ -337,9 +382,7 @@ final class SortedSetOperation {
         Aggregate aggregate = options.checked().aggregate;
         for (Source source : sources) {
             source.visit((member, given) -> {
-                double score = aggregate.weighted(given, source.weight);
-                double before = into.score(member);
-                into.put(member, Double.isNaN(before) ? score : aggregate.of(before, score));
+                into.merge(member, aggregate.weighted(given, source.weight), aggregate);
                 return true;
             });
         }
@@ -379,7 +422,7 @@ final class SortedSetOperation {
             workUnits.accept(first.workUnits() * Math.max(1, others.size()));
             first.visit((member, score) -> {
                 if (others.stream().allMatch(other -> Double.isNaN(other.score(member)))) {
-                    into.put(member, score);
+                    into.add(member, score);
                 }
                 return true;
             });
@@ -400,7 +443,7 @@ final class SortedSetOperation {
         int[] position = {0};
         first.visitPositions((member, score) -> {
             if (!marked.get(position[0]++)) {
-                into.put(member, score);
+                into.add(member, score);
             }
             return true;
         });

@@ -12,8 +12,6 @@ import io.meridian.engine.value.SortedEntries;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -53,21 +51,21 @@ public final class SortedSetValue implements Value {
         this.seed = seed;
     }
 
-    /** Creates a set from distinct, sorted members; a listpack if they are few and short. */
-    static SortedSetValue of(long seed, List<Map.Entry<Bytes, Double>> ranked) {
-        SortedSetValue set = new SortedSetValue(seed);
-        if (ranked.size() <= LISTPACK_MEMBERS_MAX
-                && ranked.stream().allMatch(entry -> entry.getKey().length() <= LISTPACK_BYTES_MAX)) {
-            ranked.forEach(entry -> set.putPacked(entry.getKey(), entry.getValue()));
-            return set;
+    /**
+     * Creates a set from a table's entries, with its table in rank order; a listpack if they are few and short. The
+     * members must be distinct.
+     */
+    static SortedSetValue inRankOrder(long seed, FieldTable members) {
+        byte[][] ranked = ranked(members);
+        if (fitsListpack(ranked)) {
+            return listpack(seed, ranked);
         }
-        FieldTable table = new FieldTable(SipHash.seeded(seed), ranked.size());
-        byte[][] entries = new byte[ranked.size()][];
-        for (int i = 0; i < entries.length; i++) {
-            table.append(ranked.get(i).getKey(), Scored.bytes(ranked.get(i).getValue()));
-            entries[i] = table.entryAt(i);
+        FieldTable table = new FieldTable(SipHash.seeded(seed), ranked.length);
+        for (byte[] entry : ranked) {
+            table.append(entry);
         }
-        return skiplist(set, table, entries);
+        table.checkDistinct();
+        return skiplist(new SortedSetValue(seed), table, ranked);
     }
 
     /**
@@ -75,26 +73,31 @@ public final class SortedSetValue implements Value {
      * duplicate member.
      */
     static SortedSetValue of(long seed, FieldTable table) {
+        table.checkDistinct();
         byte[][] ranked = ranked(table);
-        SortedSetValue set = new SortedSetValue(seed);
-        if (ranked.length > LISTPACK_MEMBERS_MAX
-                || Arrays.stream(ranked).anyMatch(entry -> Scored.member(entry).length() > LISTPACK_BYTES_MAX)) {
-            return skiplist(set, table, ranked);
-        }
-        for (byte[] entry : ranked) {
-            set.putPacked(Scored.member(entry), Scored.score(entry));
-        }
-        return set;
+        return fitsListpack(ranked) ? listpack(seed, ranked) : skiplist(new SortedSetValue(seed), table, ranked);
     }
 
     private static byte[][] ranked(FieldTable table) {
-        table.checkDistinct();
         byte[][] ranked = new byte[table.size()][];
         for (int i = 0; i < ranked.length; i++) {
             ranked[i] = table.entryAt(i);
         }
         Arrays.sort(ranked, Scored::compare);
         return ranked;
+    }
+
+    private static boolean fitsListpack(byte[][] entries) {
+        return entries.length <= LISTPACK_MEMBERS_MAX
+                && Arrays.stream(entries).allMatch(entry -> Scored.member(entry).length() <= LISTPACK_BYTES_MAX);
+    }
+
+    private static SortedSetValue listpack(long seed, byte[][] ranked) {
+        SortedSetValue set = new SortedSetValue(seed);
+        for (byte[] entry : ranked) {
+            set.putPacked(Scored.member(entry), Scored.score(entry));
+        }
+        return set;
     }
 
     private static SortedSetValue skiplist(SortedSetValue empty, FieldTable table, byte[][] ranked) {
@@ -223,6 +226,15 @@ public final class SortedSetValue implements Value {
 
     /** Sets a member's score, which must not be NaN, and returns whether the member is new. The member is copied. */
     public boolean put(Bytes member, double score) {
+        return put(member, score, false);
+    }
+
+    /** Like {@link #put}, for a member of another value, whose array this set may then share. */
+    boolean putShared(Bytes member, double score) {
+        return put(member, score, true);
+    }
+
+    private boolean put(Bytes member, double score, boolean mayShare) {
         if (table == null && (member.length() > LISTPACK_BYTES_MAX || isFullFor(member))) {
             unpack();
         }
@@ -230,15 +242,13 @@ public final class SortedSetValue implements Value {
             return putPacked(member, score);
         }
         int position = table.find(member);
-        byte[] entry;
+        byte[] entry = mayShare ? Scored.shared(member, score) : Scored.of(member, score);
         if (position >= 0) {
             int rank = rankOf(order, table.entryAt(position));
             order.remove(rank, rank + 1);
-            entry = Scored.of(member, score);
             table.replaceAt(position, entry);
         } else {
-            table.append(member, Scored.bytes(score));
-            entry = table.entryAt(table.size() - 1);
+            table.append(entry);
         }
         order.insert(rankOf(order, entry), entry);
         return position < 0;
@@ -273,6 +283,12 @@ public final class SortedSetValue implements Value {
             int end = to == starts.length ? packed.length : starts[to];
             packed = spliced(starts[from], end, 0);
             packedCount -= to - from;
+            return;
+        }
+        if (to - from == table.size()) {
+            order = new SortedEntries(new byte[0][]);
+            table = new FieldTable(SipHash.seeded(seed), 0);
+            table.abandonOrder();
             return;
         }
         FieldTable members = table;
@@ -327,10 +343,24 @@ public final class SortedSetValue implements Value {
 
     @Override
     public SortedSetValue frozen() {
+        return copyWith(table == null ? null : table.copy());
+    }
+
+    @Override
+    public SortedSetValue duplicate() {
+        return copyWith(table == null ? null : table.duplicate());
+    }
+
+    @Override
+    public long duplicateBytes() {
+        return OBJECT_BYTES + (table == null ? 0 : table.duplicateBytes() + SortedEntries.memoryBytes(table.size()));
+    }
+
+    private SortedSetValue copyWith(@Nullable FieldTable members) {
         SortedSetValue copy = new SortedSetValue(seed);
         copy.packed = packed;
         copy.packedCount = packedCount;
-        copy.table = table == null ? null : table.copy();
+        copy.table = members;
         copy.order = order == null ? null : order.copy();
         return copy;
     }
@@ -393,6 +423,7 @@ public final class SortedSetValue implements Value {
         for (int i = 0; i < count; i++) {
             table.append(in.bytes(), Scored.bytes(score(in)));
         }
+        table.checkDistinct();
         return skiplist(set, table, ranked(table));
     }
 

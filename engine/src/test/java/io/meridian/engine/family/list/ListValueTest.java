@@ -185,7 +185,8 @@ class ListValueTest {
                 Bytes element = model.get(random.nextInt(size));
                 int limit = 1 + random.nextInt(3);
                 boolean fromLast = random.nextBoolean();
-                assertThat(list.removeEqual(element, limit, fromLast)).isEqualTo(remove(element, limit, fromLast));
+                assertThat(list.apply(list.removalOf(element, limit, fromLast)))
+                        .isEqualTo(remove(element, limit, fromLast));
             }
             case 12 -> search(random);
             default -> {
@@ -392,12 +393,13 @@ class ListValueTest {
         for (int i = 0; i < 10_000; i++) {
             list.pushLast(Bytes.of(i % 5 == 0 ? "keep:" + i : "goes"));
         }
-        assertThat(list.removeEqual(Bytes.of("goes"), Long.MAX_VALUE, false)).isEqualTo(8_000);
+        assertThat(list.apply(list.removalOf(Bytes.of("goes"), Long.MAX_VALUE, false)))
+                .isEqualTo(8_000);
         list.check();
         assertThat(list.size()).isEqualTo(2_000);
         assertThat(list.get(1_999)).isEqualTo(Bytes.of("keep:9995"));
         assertThat(list.chunks()).isLessThan(20);
-        assertThat(list.removeEqual(Bytes.of("goes"), 1, true)).isZero();
+        assertThat(list.apply(list.removalOf(Bytes.of("goes"), 1, true))).isZero();
     }
 
     private static List<Bytes> elements(ListValue list) {
