@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The holder of the exclusive lock can open a bypass while it changes nothing, as a script does between its writes.
  * Queries of other databases then run although the lock is held (ADR 0079). Their stamps are negative.
+ *
+ * <p>While no thread holds or wants the exclusive lock, short queries take one of the {@link ReaderSlots} instead of
+ * the shared lock, so that they do not slow each other down.
  */
 public final class GroupLock {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLock.class);
@@ -46,7 +49,11 @@ public final class GroupLock {
 
     private static final int NO_DATABASE = -1;
 
+    /** The stamp of the first reader slot. The stamps of the bypass never get this low. */
+    private static final long FIRST_SLOT_STAMP = Long.MIN_VALUE;
+
     private final StampedLock lock = new StampedLock();
+    private final ReaderSlots slots = new ReaderSlots();
 
     // Write-locked except while the bypass is open.
     private final StampedLock bypass = new StampedLock();
@@ -109,6 +116,10 @@ public final class GroupLock {
 
     /** Like {@link #tryLockShared()}, for a short query of one database, which may take the bypass. */
     public long tryLockShared(int database) {
+        int slot = slots.tryEnter();
+        if (slot != ReaderSlots.NONE) {
+            return FIRST_SLOT_STAMP + slot;
+        }
         long stamp = lock.tryReadLock();
         if (stamp != 0) {
             return stamp;
@@ -244,7 +255,9 @@ public final class GroupLock {
     }
 
     public void unlockShared(long stamp) {
-        if (stamp < 0) {
+        if (stamp < FIRST_SLOT_STAMP + ReaderSlots.COUNT) {
+            slots.leave((int) (stamp - FIRST_SLOT_STAMP));
+        } else if (stamp < 0) {
             bypass.unlockRead(-stamp);
         } else {
             lock.unlockRead(stamp);
@@ -375,9 +388,10 @@ public final class GroupLock {
             // Otherwise a series of long entries could starve the deferred reads.
             letReadersPass();
         }
-        long stamp = lock.tryWriteLock();
+        long stamp = slots.close() ? lock.tryWriteLock() : 0;
         if (stamp == 0) {
             waitingWriters.incrementAndGet();
+            slots.awaitEmpty();
             stamp = lock.writeLock();
             waitingWriters.decrementAndGet();
         }
@@ -389,11 +403,14 @@ public final class GroupLock {
             excluded = NO_DATABASE;
         }
         lock.unlockWrite(stamp);
+        slots.open();
     }
 
     /** Converts the exclusive lock into a shared one. */
     public long downgrade(long stamp) {
-        return lock.tryConvertToReadLock(stamp);
+        long shared = lock.tryConvertToReadLock(stamp);
+        slots.open();
+        return shared;
     }
 
     /** Whether a thread is waiting for the exclusive lock, to apply an entry or to start or load a snapshot. */
