@@ -105,4 +105,10 @@ public enum Flag {
     public boolean isReported() {
         return this != DANGEROUS && this != MOVABLEKEYS && compareTo(NO_ASYNC_LOADING) <= 0;
     }
+
+    // The bits never leave this process.
+    @SuppressWarnings("EnumOrdinal")
+    long bit() {
+        return 1L << ordinal();
+    }
 }

@@ -24,8 +24,10 @@ public final class Spec {
     private final List<KeySpec> keys;
     private final String since;
     private final Family family;
-    // Never modified. It has no unmodifiable wrapper because every command reads it.
+    // Never modified.
     private final EnumSet<Flag> flags;
+    // The same flags, one bit each, because every command tests a dozen of them.
+    private final long flagBits;
     private final boolean addsNothing;
     private final List<AclCategory> explicitCategories;
     private final KeyEvent event;
@@ -50,6 +52,7 @@ public final class Spec {
         // An EnumSet keeps the order of COMMAND INFO the same on every node.
         this.flags = EnumSet.noneOf(Flag.class);
         this.flags.addAll(flags);
+        this.flagBits = flags.stream().mapToLong(Flag::bit).sum();
         this.addsNothing = !flags.contains(Flag.WRITE)
                 || flags.contains(Flag.REMOVES)
                 || (!flags.contains(Flag.DENYOOM)
@@ -80,6 +83,7 @@ public final class Spec {
         this.since = row.since;
         this.family = row.family;
         this.flags = row.flags;
+        this.flagBits = row.flagBits;
         this.addsNothing = row.addsNothing;
         this.explicitCategories = explicitCategories;
         this.event = event;
@@ -148,7 +152,7 @@ public final class Spec {
     }
 
     public boolean has(Flag flag) {
-        return flags.contains(flag);
+        return (flagBits & flag.bit()) != 0;
     }
 
     /**

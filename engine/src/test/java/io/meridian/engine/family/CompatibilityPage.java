@@ -66,7 +66,7 @@ final class CompatibilityPage {
         * **Unread replies.** From 1 MiB of unread replies, the node stops accepting a client's commands until it reads.
           Only commands that were already accepted can add more, so most such clients wait and stay connected. A client
           is disconnected after 10 s without reading if it is over the limit, or if it has any unread replies after a
-          half-close or `QUIT`. An unauthenticated client is disconnected immediately at 32 KiB.
+          half-close or `QUIT`. An unauthenticated client is disconnected within a second at 32 KiB.
         * **Buffered input** is, for example, the rest of a pipeline that a client writes before it starts to read. Over
           the limit, a client that reads nothing for 10 to 20 s gets an error after its replies. All clients together
           may use a quarter of the heap (57 MiB in the demo). Beyond that they wait, and are disconnected one by one

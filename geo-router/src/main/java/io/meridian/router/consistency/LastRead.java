@@ -25,6 +25,8 @@ public final class LastRead {
 
     LastRead() {}
 
+    // Identity suffices to skip a store, which is costly here: under G1, storing a reference takes a memory fence.
+    @SuppressWarnings("ReferenceEquality")
     public void served(
             Reply reply,
             String byRegion,
@@ -36,10 +38,13 @@ public final class LastRead {
         if (reply instanceof Reply.Failure) {
             return;
         }
-        region = byRegion;
-        node = byNode;
-        level = by;
-        group = from.name();
+        String inGroup = from.name();
+        if (region != byRegion || node != byNode || level != by || group != inGroup) {
+            region = byRegion;
+            node = byNode;
+            level = by;
+            group = inGroup;
+        }
         index = atIndex;
         stalenessMillis = staleMillis;
     }

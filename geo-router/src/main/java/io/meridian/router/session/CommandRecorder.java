@@ -94,7 +94,6 @@ public final class CommandRecorder {
      * @param number the numbered database that the command runs on
      */
     public void recordCommand(Command command, Args args, int number) {
-        counters.ran(command.spec());
         if (!command.spec().has(Flag.UNMETERED)) {
             quota.traffic().ran(command);
         }

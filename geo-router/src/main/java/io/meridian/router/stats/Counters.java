@@ -9,14 +9,18 @@ import io.meridian.engine.report.ScriptReport;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.common.Environment;
 import io.meridian.router.trace.Tracer;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts a node's client activity since it started, for INFO and the metrics. Safe for any thread. */
 public final class Counters {
-    private final LongAdder[] calls;
+    private final int commandCount;
+    // For each event loop, its calls by spec id.
+    private final List<AtomicLongArray> calls = new CopyOnWriteArrayList<>();
     private final LongAdder refusals = new LongAdder();
     private final LongAdder accepted = new LongAdder();
     private final LongAdder closed = new LongAdder();
@@ -43,15 +47,15 @@ public final class Counters {
         this.hotKeys = new HotKeyLog(environment);
         this.audit = audit;
         this.tracer = tracer;
-        this.calls = new LongAdder[commands.commands().size()];
-        for (int i = 0; i < calls.length; i++) {
-            calls[i] = new LongAdder();
-        }
+        this.commandCount = commands.commands().size();
         this.commandStats = new CommandStats(commands, this::calls);
     }
 
-    public void ran(Spec command) {
-        calls[command.id()].increment();
+    /** Creates the call counts of an event loop, by spec id. Only that loop may write them. */
+    AtomicLongArray newLoopCalls() {
+        AtomicLongArray ofLoop = new AtomicLongArray(commandCount);
+        calls.add(ofLoop);
+        return ofLoop;
     }
 
     /** Counts a script's calls of one command. They appear only in {@link CommandStats}. */
@@ -143,14 +147,20 @@ public final class Counters {
 
     /** A command's number of calls, by spec id. */
     public long calls(int specId) {
-        return calls[specId].sum();
+        long sum = 0;
+        for (AtomicLongArray ofLoop : calls) {
+            sum += ofLoop.get(specId);
+        }
+        return sum;
     }
 
     /** The number of calls of all commands. */
     public long calls() {
         long sum = 0;
-        for (LongAdder count : calls) {
-            sum += count.sum();
+        for (AtomicLongArray ofLoop : calls) {
+            for (int id = 0; id < commandCount; id++) {
+                sum += ofLoop.get(id);
+            }
         }
         return sum;
     }

@@ -4,9 +4,10 @@ package io.meridian.router.stats;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Spec;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Decides which of an event loop's commands are timed, and records their times. Confined to that loop.
+ * Counts an event loop's commands, decides which are timed, and records their times. Confined to that loop.
  *
  * <p>Two clock reads add a few percent to a GET. So the first calls of each command are timed, then fewer and fewer,
  * down to one in 64, which represents the calls before it. A slow call represents only itself. Expensive reads run on
@@ -17,12 +18,14 @@ public final class LatencySampler {
     private static final long LONG_NANOS = 1_000_000;
 
     private final Counters counters;
+    private final AtomicLongArray calls;
     // By spec id: the calls since the last sample, and the count at which the next sample is due.
     private final int[] untimed;
     private final int[] due;
 
     public LatencySampler(CommandTable commands, Counters counters) {
         this.counters = counters;
+        this.calls = counters.newLoopCalls();
         this.untimed = new int[commands.commands().size()];
         this.due = new int[untimed.length];
         Arrays.fill(due, 1);
@@ -36,7 +39,10 @@ public final class LatencySampler {
 
     /** Counts an accepted command, whether or not it was timed. */
     public void count(Spec command) {
-        untimed[command.id()]++;
+        int id = command.id();
+        // With a single writer, no atomic addition is needed.
+        calls.setRelease(id, calls.getPlain(id) + 1);
+        untimed[id]++;
     }
 
     /**
