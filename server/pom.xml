@@ -333,7 +333,7 @@
                   <patternset includes="librocksdbjni-${rocksdb.platform}.*"/>
                 </unzip>
                 <unzip dest="${project.build.directory}/meridian/native">
-                  <fileset dir="${project.build.directory}/meridian/lib" includes="netty-transport-native-epoll-*-${os.detected.classifier}.jar,netty-tcnative-*-${os.detected.classifier}.jar"/>
+                  <fileset dir="${project.build.directory}/meridian/lib" includes="netty-transport-native-epoll-*-${os.detected.classifier}.jar,netty-transport-native-io_uring-*-${os.detected.classifier}.jar,netty-tcnative-*-${os.detected.classifier}.jar"/>
                   <patternset includes="META-INF/native/*.so"/>
                   <mapper type="flatten"/>
                 </unzip>

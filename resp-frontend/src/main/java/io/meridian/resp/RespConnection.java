@@ -139,9 +139,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         }
     }
 
-    /** Buffers the input that follows the start of a command that is waiting for budget. */
+    /** Buffers the input that {@link #processCommands} did not want. */
     private void bufferRemainder(ByteBuf bytes) {
-        if (state == InputState.AWAITING_BUDGET && bytes.isReadable()) {
+        if (!state.isClosing() && bytes.isReadable()) {
             pendingInput.addFirst(bytes);
         }
     }
@@ -179,7 +179,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         if (state.isClosing()) {
             input.skip();
         }
-        return !state.isClosing() && state != InputState.AWAITING_BUDGET;
+        return state == InputState.OPEN || (state == InputState.PAUSED && authenticated);
     }
 
     /** Lets the session prefetch the keys of the next pipelined commands. Returns how many commands that covers. */

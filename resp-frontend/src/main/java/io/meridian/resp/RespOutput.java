@@ -9,6 +9,7 @@ import io.meridian.engine.entry.RetainedReply;
 import io.meridian.router.LoopContext;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.ReplySink;
+import io.meridian.router.listener.IoUringSockets;
 import io.meridian.router.stats.Incident;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -36,6 +37,8 @@ final class RespOutput {
     private static final int ITEMS_PER_ITERATION = 5000;
     /** How many bytes are buffered before they are passed to the channel. */
     private static final int CHUNK_BYTES = 64 * 1024;
+    /** How long an asynchronous flush of an unauthenticated client's output may take. */
+    private static final long SOCKET_WAIT_MILLIS = 1_000;
 
     private static final byte[] EMPTY = new byte[0];
 
@@ -68,6 +71,8 @@ final class RespOutput {
     // The value of submittedBytes when the channel's writability was last checked.
     private long checkedBytes;
     private boolean isFlushScheduled;
+    // Whether an unauthenticated client's output is at its limit, and has not been offered to the socket yet.
+    private boolean isAwaitingSocket;
 
     /** The state of the output, which determines what happens to a new reply. */
     enum State {
@@ -180,7 +185,7 @@ final class RespOutput {
      * overwritten since, or be encoded after a change of protocol version.
      */
     boolean isFull() {
-        return !items.isEmpty() || replies.isFull();
+        return !items.isEmpty() || replies.isFull() || isAwaitingSocket;
     }
 
     boolean isBlocked() {
@@ -410,15 +415,36 @@ final class RespOutput {
         }
         context.flush();
         if (!connection.authenticated() && unsentBytes() > RespLimits.UNAUTHENTICATED_OUTPUT_MAX) {
-            LOG.debug(
-                    "disconnecting {}: it is unauthenticated and does not read its replies",
-                    connection.remoteAddress());
-            closeForUnreadOutput();
+            if (IoUringSockets.flushesAsynchronously(context.channel())) {
+                awaitSocket();
+            } else {
+                disconnectUnauthenticated();
+            }
         } else if (!context.channel().isWritable()) {
             state = State.BLOCKED;
             connection.pause();
             startWatchdog();
         }
+    }
+
+    /** Stops processing commands until the socket has taken the output, and disconnects the client if it does not. */
+    private void awaitSocket() {
+        if (isAwaitingSocket) {
+            return;
+        }
+        isAwaitingSocket = true;
+        var timeout =
+                context.executor().schedule(this::disconnectUnauthenticated, SOCKET_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> {
+            timeout.cancel(false);
+            isAwaitingSocket = false;
+            connection.resume();
+        });
+    }
+
+    private void disconnectUnauthenticated() {
+        LOG.debug("disconnecting {}: it is unauthenticated and does not read its replies", connection.remoteAddress());
+        closeForUnreadOutput();
     }
 
     /**

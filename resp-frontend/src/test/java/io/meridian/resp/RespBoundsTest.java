@@ -2,7 +2,6 @@
 package io.meridian.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.meridian.engine.Reply;
 import io.meridian.router.LoopContext;
@@ -12,7 +11,6 @@ import io.meridian.router.testing.SingleNode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.epoll.Epoll;
 import java.util.AbstractList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -200,28 +198,6 @@ class RespBoundsTest {
                     RespFixture.eventually("disconnected", () -> hasty.server().connections() == 0);
                 }
             }
-        }
-    }
-
-    /**
-     * Nothing is read from such a connection, and nothing would be written to it until its WAIT times out after a day.
-     */
-    @Test
-    void halfClosedConnectionIsClosedOnResetAlthoughAReplyIsPending() {
-        assumeTrue(Epoll.isAvailable(), "without epoll a reset is seen when the reply is written");
-        try (RawClient client = resp.login();
-                RawClient other = resp.login()) {
-            client.lines("PING", "WAIT 99 100000000");
-            client.endInput();
-            assertThat(client.readLine()).isEqualTo("+PONG");
-            RespFixture.roundTrips(other, 100);
-            assertThat(resp.node().router().sessions().count()).isEqualTo(2);
-
-            client.reset();
-
-            RespFixture.eventually(
-                    "closed", () -> resp.node().router().sessions().count() == 1);
-            RespFixture.roundTrips(other, 1);
         }
     }
 

@@ -7,10 +7,6 @@ import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.SingleNode;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -25,9 +21,12 @@ final class RespFixture implements AutoCloseable {
     /** Limits with a long timeout, so that no test is disconnected for not reading. */
     static final RespLimits LIMITS = limits(60_000);
 
+    /** The fastest that works here, unless a property such as {@code -Dtransport=EPOLL} selects another. */
+    private static final ClientTransport TRANSPORT =
+            ClientTransport.valueOf(System.getProperty("transport", "IO_URING")).orFallback();
+
     private final SingleNode node;
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(1, Epoll.isAvailable() ? new HalfCloseEpoll() : NioIoHandler.newFactory());
+    private final EventLoopGroup loops;
     private final RespServer server;
 
     RespFixture(SingleNode node, RespLimits limits) {
@@ -39,14 +38,19 @@ final class RespFixture implements AutoCloseable {
     }
 
     RespFixture(SingleNode node, RespLimits limits, ClientTls tls, ClientOrigins origins) {
+        this(node, limits, tls, origins, TRANSPORT);
+    }
+
+    RespFixture(SingleNode node, RespLimits limits, ClientTls tls, ClientOrigins origins, ClientTransport transport) {
         this.node = node;
+        this.loops = new MultiThreadIoEventLoopGroup(1, transport.handlers());
         try {
             server = new RespServer(
                     node.router(),
                     limits,
                     new InputBudget(64 << 20, 256 << 20),
                     loops,
-                    Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
+                    transport.channelType(),
                     tls,
                     origins,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

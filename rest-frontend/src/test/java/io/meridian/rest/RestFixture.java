@@ -6,7 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Clients;
 import io.meridian.http.Routes;
 import io.meridian.metadata.Quota;
-import io.meridian.resp.HalfCloseEpoll;
+import io.meridian.resp.ClientTransport;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.Frontend;
@@ -18,10 +18,6 @@ import io.meridian.router.testing.SingleNode;
 import io.meridian.router.token.SessionToken;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,9 +48,12 @@ public final class RestFixture implements AutoCloseable {
     /** Encoding this value as RESP throws an OutOfMemoryError. */
     static final String TOO_MUCH = "too much";
 
+    /** The fastest that works here, unless a property such as {@code -Dtransport=EPOLL} selects another. */
+    private static final ClientTransport TRANSPORT =
+            ClientTransport.valueOf(System.getProperty("transport", "IO_URING")).orFallback();
+
     private final SingleNode node;
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(1, Epoll.isAvailable() ? new HalfCloseEpoll() : NioIoHandler.newFactory());
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, TRANSPORT.handlers());
     private final AtomicInteger respAnswers = new AtomicInteger();
     private final ConcurrentLinkedQueue<Runnable> lateReports = new ConcurrentLinkedQueue<>();
     private final RestServer server;
@@ -98,7 +97,7 @@ public final class RestFixture implements AutoCloseable {
                         return resp(replies);
                     },
                     loops,
-                    Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
+                    TRANSPORT.channelType(),
                     tls,
                     origins,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -123,6 +123,7 @@ public final class ClientPort implements AutoCloseable {
             var _ = channel.close();
             return;
         }
+        IoUringSockets.watchForReset(channel);
         proxies.install(channel);
         tls.install(channel, protocol.needsTls());
         protocol.serve().accept(channel);

@@ -10,6 +10,7 @@ import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
+import io.meridian.resp.ClientTransport;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param respAddresses the advertised RESP addresses, for the nodes that have one configured
  * @param leaders the preferred leader of each region's groups, for the regions that name one
  * @param eventLoops how many threads serve connections, at least 1
+ * @param transport the transport that those threads prefer
  * @param peerSecret the digest of the secret with which nodes authenticate each other
  * @param tls empty if TLS is off
  * @param backup empty if backups are off
@@ -39,6 +41,7 @@ public record NodeConfig(
         Timeouts timeouts,
         RaftSettings raft,
         int eventLoops,
+        ClientTransport transport,
         Optional<AccessToken> peerSecret,
         Optional<TlsSettings> tls,
         AccessSettings access,

@@ -433,6 +433,7 @@ final class NodeConfigBuilder {
                 Timeouts.of(values),
                 RaftSettings.of(values),
                 eventLoops == 0 ? Runtime.getRuntime().availableProcessors() : eventLoops,
+                values.get(Settings.TRANSPORT),
                 tokens.peerSecret(),
                 tls(),
                 AccessSettings.of(values),

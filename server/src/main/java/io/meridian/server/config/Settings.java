@@ -11,6 +11,7 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Seeding;
+import io.meridian.resp.ClientTransport;
 import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingType;
@@ -396,6 +397,12 @@ final class Settings {
             SettingType.count(0, 1_024),
             "0",
             "How many threads serve connections; 0: one per core.");
+    static final Setting<ClientTransport> TRANSPORT = withDefault(
+            "threads.transport",
+            SettingType.oneOf(ClientTransport.class),
+            "io-uring",
+            "How those threads use their sockets. If the system lacks or forbids it, the node uses the next one in "
+                    + "the list.");
     static final Setting<LogLevel> LOG_LEVEL = withDefault(
             "logging.level", SettingType.oneOf(LogLevel.class), "info", "The lowest severity that is logged.");
     static final Setting<LogFormat> LOG_FORMAT = withDefault(
@@ -492,6 +499,7 @@ final class Settings {
                             BACKUP_ARCHIVE_INTERVAL,
                             BACKUP_RETENTION,
                             EVENT_LOOPS,
+                            TRANSPORT,
                             LOG_LEVEL,
                             LOG_FORMAT))
             .flatMap(List::stream)

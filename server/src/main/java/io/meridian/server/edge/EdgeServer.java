@@ -3,6 +3,7 @@ package io.meridian.server.edge;
 
 import io.meridian.edge.EdgeNode;
 import io.meridian.metadata.HostPort;
+import io.meridian.resp.ClientTransport;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.listener.Proxies;
@@ -49,7 +50,8 @@ public final class EdgeServer implements AutoCloseable {
                 port(config.listen().resp(), certificates.map(Certificates::forResp), config.respProxies());
         EdgeNode.Port rest =
                 port(config.listen().rest(), certificates.map(Certificates::forHttp), config.restProxies());
-        EventLoops loops = EventLoops.start(config.eventLoops());
+        // The connections to the origins share these loops, and support only epoll and NIO.
+        EventLoops loops = EventLoops.start(config.eventLoops(), ClientTransport.EPOLL);
         EdgeNode node = null;
         try {
             node = EdgeNode.start(

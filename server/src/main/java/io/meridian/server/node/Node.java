@@ -45,6 +45,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -454,6 +455,7 @@ public final class Node implements AutoCloseable {
         SharedResources own = SharedResources.of(config);
         started("peer threads", own.peerThreads());
         started("client threads", own.loops());
+        LOG.info("client connections use {}", own.loops().transport().name().toLowerCase(Locale.ROOT));
         return own;
     }
 

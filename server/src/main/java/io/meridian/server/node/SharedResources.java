@@ -37,7 +37,7 @@ public record SharedResources(
                 new ProcessPorts(),
                 LinkDelay.NONE,
                 TransportThreads.start(Math.max(1, config.eventLoops() / 2)),
-                EventLoops.start(config.eventLoops()),
+                EventLoops.start(config.eventLoops(), config.transport()),
                 1,
                 InstantSource.system());
     }
