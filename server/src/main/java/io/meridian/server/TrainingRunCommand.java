@@ -36,7 +36,8 @@ final class TrainingRunCommand implements Callable<Integer> {
         Files.createDirectories(data);
         Logs.toFile(data.resolve("rehearsal.log"));
         DemoSettings settings = new DemoSettings(List.of("home", "afar"), 3, 0, 0, WideArea.NONE);
-        try (DemoCluster cluster = DemoCluster.start(settings, data)) {
+        // Every node loads all classes in the cache, and Kafka's are large.
+        try (DemoCluster cluster = DemoCluster.startWithoutKafka(settings, data)) {
             if (!cluster.awaitServing(START_SECONDS)) {
                 throw new StartException(
                         ExitCode.UNAVAILABLE, "the training run's nodes are not serving after " + START_SECONDS + " s");

@@ -96,14 +96,25 @@ public final class DemoCluster implements AutoCloseable {
      */
     public static DemoCluster start(DemoSettings settings, Path data) throws StartException, IOException {
         requireFreePorts(settings);
-        int threads = Runtime.getRuntime().availableProcessors();
         // Brokers advertise each other's ports, so these must be known before any node starts.
         DemoSettings withPorts = settings.kafkaPort() != 0
                 ? settings
                 : settings.withKafkaPort(FreePorts.first(
                         DemoSettings.portOffsets(settings.regions().size(), settings.nodesPerRegion())));
+        return launch(withPorts, data);
+    }
+
+    /** Like {@link #start}, but the nodes have no Kafka listener. */
+    public static DemoCluster startWithoutKafka(DemoSettings settings, Path data) throws StartException, IOException {
+        DemoSettings withoutKafka = settings.withKafkaPort(0);
+        requireFreePorts(withoutKafka);
+        return launch(withoutKafka, data);
+    }
+
+    private static DemoCluster launch(DemoSettings settings, Path data) throws StartException, IOException {
+        int threads = Runtime.getRuntime().availableProcessors();
         DemoCluster cluster =
-                new DemoCluster(withPorts, data, TransportThreads.startForMany(threads), EventLoops.start(threads));
+                new DemoCluster(settings, data, TransportThreads.startForMany(threads), EventLoops.start(threads));
         try {
             cluster.startNodes();
             return cluster;

@@ -110,7 +110,11 @@ record DemoConfiguration(String node, String region, int portOffset) {
         yaml.append("listen:\n");
         yaml.append("  resp: 127.0.0.1:").append(respPort(settings)).append('\n');
         yaml.append("  rest: 127.0.0.1:").append(restPort(settings)).append('\n');
-        yaml.append("  kafka: 127.0.0.1:").append(port(settings.kafkaPort())).append('\n');
+        if (settings.kafkaPort() != 0) {
+            yaml.append("  kafka: 127.0.0.1:")
+                    .append(port(settings.kafkaPort()))
+                    .append('\n');
+        }
         yaml.append("  peer: 127.0.0.1:").append(peerPorts.get(node)).append('\n');
         // Not ephemeral, so that the admin commands find it in this file.
         yaml.append("  admin: 127.0.0.1:").append(FreePorts.next()).append('\n');

@@ -35,7 +35,7 @@ public final class RestartTraining {
     public static void run(Path data) throws StartException, IOException, InterruptedException {
         Files.createDirectories(data);
         String token;
-        try (DemoCluster cluster = DemoCluster.start(SINGLE_NODE, data)) {
+        try (DemoCluster cluster = DemoCluster.startWithoutKafka(SINGLE_NODE, data)) {
             Member member = awaitReady(cluster);
             token = createDatabase(member);
             try (DemoClient client = connect(member, token)) {
@@ -43,7 +43,7 @@ public final class RestartTraining {
             }
             sleep(member);
         }
-        try (DemoCluster cluster = DemoCluster.start(SINGLE_NODE, data);
+        try (DemoCluster cluster = DemoCluster.startWithoutKafka(SINGLE_NODE, data);
                 DemoClient client = connect(awaitReady(cluster), token)) {
             client.call("DBSIZE");
             client.call("EXISTS", "key:0");
