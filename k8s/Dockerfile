@@ -8,7 +8,7 @@ FROM scratch
 ADD system.tar /
 # The Java runtime.
 ADD runtime.tar /
-# The distribution: jars, native libraries, launcher.
+# The distribution: jars, native libraries, launcher, AOT cache.
 ADD application.tar /
 
 ENV JAVA_HOME=/opt/meridian/runtime LANG=C.UTF-8 PATH=/opt/meridian/bin:/opt/meridian/runtime/bin:/bin

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Shared by build-image and build-deb: stages the distribution, and a Java runtime with only the modules that it uses.
+# Shared by build-image and build-deb: stages the distribution, a Java runtime with only the modules that it uses, and
+# their AOT cache.
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 PROGRAM=$ROOT/k8s/target/program
@@ -82,6 +83,15 @@ stage_runtime() {
         --exclude-files "$GUI_LIBRARIES" --output "$runtime"
 }
 
+# The AOT cache is valid for the staged runtime and jars only. The JVM compares the jars' timestamps, so they get their final
+# one first; the folder may move.
+stage_aot_cache() {
+    local home=$PROGRAM/application/opt/meridian
+    touch --date "$WHEN" "$home"/lib/*.jar
+    JAVA_HOME=$PROGRAM/runtime/opt/meridian/runtime MERIDIAN_HOME='' "$home/bin/meridian" train 9>&- \
+        || fail "the training run for the AOT cache failed"
+}
+
 # Fills opt/meridian below $PROGRAM/application and $PROGRAM/runtime, unless they are up to date, and sets VERSION. Holds
 # a lock until the caller closes descriptor 9.
 stage_program() {
@@ -97,5 +107,6 @@ stage_program() {
     rm -rf "$PROGRAM"
     stage_application
     stage_runtime
+    stage_aot_cache
     echo "$print" >"$PROGRAM/fingerprint"
 }

@@ -80,6 +80,8 @@ class DebianPackageIT {
         Map<String, String> environment = Map.of(
                 "JAVA_HOME", "",
                 "JAVA25_HOME", "",
+                // In this mode the JVM fails unless it can use the packaged AOT cache, which needs a heap below 32 GiB.
+                "MERIDIAN_JAVA_OPTS", "-XX:AOTMode=on -Xmx1g",
                 "MERIDIAN_DATA", folder.resolve("data").toString(),
                 "MERIDIAN_LISTEN_CONSOLE", "127.0.0.1:0",
                 "MERIDIAN_LISTEN_PEER", "127.0.0.1:0");
@@ -88,6 +90,7 @@ class DebianPackageIT {
             node.awaitReady();
 
             assertThat(node.daemon().program()).startsWith(root());
+            assertThat(root().resolve("usr/lib/meridian/meridian.aot")).isNotEmptyFile();
             assertThat(node.command(secret("token"), "/incr/visits")).isEqualTo("{\"result\":1}");
             assertThat(node.post("none", "/export?dry-run")).isEqualTo(401);
             assertThat(node.post(secret("peer-secret"), "/export?dry-run")).isEqualTo(200);

@@ -23,7 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = "A Redis-compatible, strongly consistent, geo-distributed datastore.",
         mixinStandardHelpOptions = true,
         versionProvider = Meridian.VersionText.class,
-        footer = {"", "In a source tree, bin/meridian has three more: test, chaos and bench."})
+        footer = {"", "bin/meridian also has train and, in a source tree, test, chaos and bench."})
 public final class Meridian implements Runnable {
     @Spec
     private CommandSpec spec;

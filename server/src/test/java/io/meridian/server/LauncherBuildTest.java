@@ -49,8 +49,21 @@ final class LauncherBuildTest {
                     .as(link)
                     .startsWith("started with ")
                     .contains(" @" + launcher.toRealPath().resolveSibling("jvm.args") + " ")
-                    .contains(" -cp " + lib.toRealPath() + "/* ");
+                    .contains(" -Djava.library.path=" + lib.toRealPath().resolveSibling("native") + " ");
         }
+    }
+
+    /** The AOT cache is valid for one order of the jars. */
+    @Test
+    void classPathIsSortedByteWise() throws IOException {
+        Path lib = Files.createDirectory(folder.resolve("tree/lib")).toRealPath();
+        for (String name : List.of("b.jar", "a-b.jar", "Z.jar", "a b.jar", "notes.txt")) {
+            Files.createFile(lib.resolve(name));
+        }
+        program("jdk/bin/java", "#!/bin/sh\necho \"$CLASSPATH\"\n");
+
+        assertThat(start(launcher, "version").output().strip().replace(lib + "/", ""))
+                .isEqualTo("Z.jar:a b.jar:a-b.jar:b.jar");
     }
 
     @Test

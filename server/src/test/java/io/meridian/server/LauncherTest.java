@@ -360,10 +360,44 @@ final class LauncherTest {
                 .isEqualTo("meridian: server must be built, but " + tree.toRealPath() + "/target is not writable\n");
     }
 
+    private void makeDistribution() throws IOException {
+        Files.delete(tree.resolve("pom.xml"));
+        Files.delete(tree.resolve("target"));
+        Files.move(distribution.resolve("lib"), tree.resolve("lib"));
+    }
+
+    @Test
+    void trainGivesADistributionANewCache() throws IOException {
+        makeDistribution();
+        assertThat(start("server").output()).doesNotContain(BUILDS_CACHE, "-XX:AOTCache=");
+
+        assertThat(start("train").status()).isZero();
+        assertThat(start("train").status()).isZero();
+
+        assertThat(trainingRuns()).isEqualTo(2);
+        assertThat(start("server").output()).contains("-XX:AOTCache=" + tree.toRealPath() + "/meridian.aot ");
+        assertThat(names(tree)).containsOnly("bin", "build", "server", "lib", "meridian.aot", "meridian.aot.jdk");
+    }
+
+    @Test
+    void trainReportsFailures() throws IOException {
+        makeDistribution();
+        stubTrainingRun("exit 1\n");
+        Result failed = start("train");
+        setWritable(tree, false);
+        Result readOnly = startWithoutPrivileges("train");
+
+        assertThat(failed.status()).isEqualTo(1);
+        assertThat(failed.output()).contains(FAILED);
+        assertThat(readOnly.status()).isEqualTo(1);
+        assertThat(readOnly.output()).endsWith(" is not writable\n");
+        assertThat(start("train", "now").status()).isEqualTo(2);
+        assertThat(start("help", "train").output()).startsWith("Usage: meridian train\n");
+    }
+
     @Test
     void distributionMayBeReadOnly() throws IOException {
-        Files.delete(tree.resolve("pom.xml"));
-        Files.move(distribution.resolve("lib"), tree.resolve("lib"));
+        makeDistribution();
         setWritable(tree, false);
 
         Result result = startWithoutPrivileges("server", "--config", "node.yaml");
