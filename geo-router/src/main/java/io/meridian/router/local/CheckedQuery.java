@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * key as expired could find it again on another node. Such a result is discarded, and the read goes to the leader,
  * which soon has that entry. The same applies to a state that is staler than the session allows.
  *
- * <p>Not thread-safe. An instance is reused, so that a read allocates nothing here.
+ * <p>Not thread-safe. The reads of one pipeline share an instance.
  */
 public final class CheckedQuery implements Query {
     private final Environment environment;

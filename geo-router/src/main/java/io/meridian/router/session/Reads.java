@@ -55,9 +55,11 @@ public final class Reads {
     private final Backpressure backpressure;
     private final IntSupplier unanswered;
     private final BooleanSupplier isWatching;
-    private final CheckedQuery checkedQuery;
     // The pending reads in command order. A later one may have its answer before an earlier one.
     private final ArrayDeque<PendingRead> pending = new ArrayDeque<>();
+    // Replaced in each loop iteration. It takes several references per read, and under G1 storing a reference needs a
+    // memory fence unless the object is young.
+    private CheckedQuery checkedQuery;
     private int pendingMax = PENDING_INITIAL;
     // Whether any pending read is expensive. Stays set until all are answered.
     private boolean isAnyLong;
@@ -124,8 +126,7 @@ public final class Reads {
             // A reply that queues behind others outlives the input buffer, and may refer to the command's arguments.
             Args line = unanswered.getAsInt() == 0 ? args : args.retained();
             boolean isTimed = recorder.isDue(read.spec());
-            checkedQuery.timed(isTimed);
-            Reply reply = readLocally(route, parse(read, line, route), level);
+            Reply reply = readLocally(route, parse(read, line, route), level, isTimed);
             if (reply != null) {
                 if (isTimed && sink.isAnswer(reply)) {
                     recorder.recordTime(read.spec(), checkedQuery.nanos(), true, () -> args);
@@ -432,16 +433,20 @@ public final class Reads {
      */
     @Nullable
     Reply readLocally(GroupRoute route, Query query) {
-        return readLocally(route, query, consistency.level());
+        return readLocally(route, query, consistency.level(), false);
     }
 
-    private @Nullable Reply readLocally(GroupRoute route, Query query, Consistency level) {
+    private @Nullable Reply readLocally(GroupRoute route, Query query, Consistency level, boolean isTimed) {
         Replica replica = route.localReplica();
         if (replica == null) {
             // The replica was removed from this node after the check.
             return null;
         }
         int number = clientState.selected();
+        if (readIteration != loop.iteration()) {
+            checkedQuery = new CheckedQuery(context.environment());
+        }
+        checkedQuery.timed(isTimed);
         checkedQuery.reuseStaleness(readIteration == loop.iteration() && readGroup == route.ordinal());
         checkedQuery.tokenGeneration(login.tokenGeneration());
         readIteration = loop.iteration();
