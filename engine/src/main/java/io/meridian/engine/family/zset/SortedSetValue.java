@@ -94,8 +94,18 @@ public final class SortedSetValue implements Value {
 
     private static SortedSetValue listpack(long seed, byte[][] ranked) {
         SortedSetValue set = new SortedSetValue(seed);
+        int length = 0;
         for (byte[] entry : ranked) {
-            set.putPacked(Scored.member(entry), Scored.score(entry));
+            length += entry.length;
+        }
+        set.packed = new byte[length];
+        set.packedCount = ranked.length;
+        int end = 0;
+        // The entry of a short member has the listpack's format, which only lacks negative zero.
+        for (byte[] entry : ranked) {
+            System.arraycopy(entry, 0, set.packed, end, entry.length);
+            end += entry.length;
+            Scored.write(set.packed, end - Double.BYTES, Scored.score(entry) + 0.0);
         }
         return set;
     }
