@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Packs a leader's command batches into log entries. The next entry takes everything queued, and is proposed when no
- * entry is in flight, or when few are and the queue is at least as large as the last of them.
+ * entry is in flight, or when few are and the queue is large, or at least as large as the last of them.
  *
  * <p>Under load an entry fills while others are in flight, and lingers briefly where that pays off ({@link Linger}); a
  * lone batch is proposed immediately. {@link AdmissionQueue} decides which batches are admitted; they are proposed in
@@ -33,6 +33,11 @@ import org.slf4j.LoggerFactory;
 public final class Batcher {
     private static final Logger LOG = LoggerFactory.getLogger(Batcher.class);
     private static final long NOT_LEADING = -1;
+    /**
+     * With this many commands, an entry's fixed cost is small, and replicating it while more are read gains more than
+     * waiting for them: about a tenth, for 50 clients with pipelines of 16.
+     */
+    static final int ENOUGH_COMMANDS = 256;
 
     /** The parts of its replica that the batcher needs. */
     public interface Log {
@@ -368,7 +373,7 @@ public final class Batcher {
                 && opening == null
                 && first != null
                 && !first.isReadOnly()
-                && 2 * admission.queuedCommands() <= CommandBatch.COMMANDS_MAX
+                && admission.queuedCommands() < ENOUGH_COMMANDS
                 && 2 * admission.queuedBytes() <= CommandBatch.BYTES_MAX;
         return isLinger ? linger.waitNanos(admission.queuedCommands(), nodeClock.nanos()) : 0;
     }
@@ -384,7 +389,8 @@ public final class Batcher {
     }
 
     /**
-     * Whether the queue is worth an fsync in addition to those in flight: it holds at least as much as the last entry.
+     * Whether the queue is worth an fsync in addition to those in flight: it holds at least as much as the last entry,
+     * or {@link #ENOUGH_COMMANDS}.
      *
      * <p>A smaller queue waits for that entry to complete; otherwise every large entry would be followed by a tiny one.
      * Nothing is proposed behind an entry that Raft may still reject, because it would be applied first, out of order;
@@ -393,7 +399,7 @@ public final class Batcher {
     private boolean isWorthAnotherEntry() {
         Proposal last = inFlight.getLast();
         return inFlight.size() < tuning.entriesInFlightMax()
-                && admission.queuedCommands() >= last.commands
+                && admission.queuedCommands() >= Math.min(last.commands, ENOUGH_COMMANDS)
                 && last.evictsFor == null
                 && !last.mayBeRefused;
     }

@@ -17,6 +17,7 @@ import io.meridian.store.expiry.ActiveExpiry;
 import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.store.time.NodeClock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -174,6 +175,22 @@ public final class BatcherTest {
         log.apply(1);
         log.apply(2);
         assertThat(outcomes).containsExactly("long applied", "short applied");
+    }
+
+    @Test
+    void aLargeQueueDoesNotWaitForALargerEntry() {
+        batcher.lead(1, null);
+        submit("first", one.batch(sets(2 * Batcher.ENOUGH_COMMANDS)));
+        submit("few", other.batch(sets(Batcher.ENOUGH_COMMANDS - 1)));
+        assertThat(sizes()).containsExactly(1);
+
+        submit("enough", one.batch(sets(1)));
+
+        assertThat(sizes()).containsExactly(1, 2);
+    }
+
+    private static String[] sets(int count) {
+        return Collections.nCopies(count, "SET k v").toArray(String[]::new);
     }
 
     @Test
