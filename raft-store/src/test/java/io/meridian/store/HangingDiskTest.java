@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,27 @@ final class HangingDiskTest {
             var _ = TestClient.get(kept);
             Reply lasting = TestClient.newest(cluster.leader(), "GET k");
             assertThat(TestClient.get(read.exceptionally(_ -> lasting))).isEqualTo(lasting);
+        }
+    }
+
+    @Test
+    void aStreamOfWritesOutlastsAFollowerWhoseDiskHangs() throws Exception {
+        try (SmallDisk disk = SmallDisk.mountOnDevice(directory.resolve("b"), 700);
+                StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.prefer("a");
+            cluster.startAll();
+            cluster.lead("a");
+            TestClient client = new TestClient();
+            Runnable writes = () -> IntStream.range(0, 100).forEach(_ -> client.run(cluster, "INCR n"));
+            writes.run();
+
+            try (SmallDisk.Hanging _ = disk.hang()) {
+                writes.run();
+                assertThat(TestClient.newest(cluster.leader(), "GET n")).isEqualTo(Reply.Bulk.of("200"));
+            }
+
+            writes.run();
+            cluster.awaitEqualDigests();
         }
     }
 

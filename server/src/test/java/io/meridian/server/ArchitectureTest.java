@@ -61,7 +61,7 @@ final class ArchitectureTest {
 
             store.time store.timer store.lock store.memory store.log store.files store.identity store.wire
             store.peer store.transport store.segment store.segment.repair store.common store.disk store.backup
-            store.lost store.logstorage
+            store.lost store.handoff store.logstorage
             store.propose store.state store.sleep store.expiry store.eviction store.snapshot store.raft store.read
             store.membership store.leader store.legacy store
 

@@ -3,14 +3,23 @@ package io.meridian.store.logstorage;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.ThreadId;
+import io.meridian.store.handoff.CallerRunsQueue;
+import io.meridian.store.handoff.RaftQueues;
+import io.meridian.store.peer.DedicatedLoops;
 import io.meridian.store.transport.Replicators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * JRaft's log manager, changed to resume a waiting replicator directly on the thread that writes to its peer. JRaft
@@ -18,12 +27,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replicator is not resumed on the appending thread, which holds the node's lock: the replicator may have to read
  * from the disk.
+ *
+ * <p>A follower's entries are written on the loop that read them if that is {@linkplain DedicatedLoops#lent lent},
+ * otherwise on the log's own thread (ADR 0093).
  */
 public final class WakingLog extends LogManagerImpl {
+    private static final Logger LOG = LoggerFactory.getLogger(WakingLog.class);
+
     private final BiConsumer<String, Runnable> threadOfNode;
     // By waiter id. Also guards lastNumber.
     private final Map<Long, Waiter> waiters = new HashMap<>();
     private long lastNumber;
+    private final Lock appendLock = RaftQueues.writeLockOf(this);
+    // Null until the log is open.
+    private volatile @Nullable CallerRunsQueue<?> diskQueue;
+    // The thread that is in tryAppend. It holds the append lock while it writes this.
+    private volatile @Nullable Thread appender;
 
     /** A replicator that has sent the whole log. */
     private record Waiter(NewLogCallback callback, ThreadId replicator) implements Runnable {
@@ -40,6 +59,24 @@ public final class WakingLog extends LogManagerImpl {
     /** @param threadOfNode runs a node's task on another thread, without blocking */
     public WakingLog(BiConsumer<String, Runnable> threadOfNode) {
         this.threadOfNode = threadOfNode;
+    }
+
+    @Override
+    public boolean init(LogManagerOptions options) {
+        if (!super.init(options)) {
+            return false;
+        }
+        diskQueue = RaftQueues.replaceDiskQueue(this);
+        return true;
+    }
+
+    @Override
+    public void join() throws InterruptedException {
+        super.join();
+        CallerRunsQueue<?> queue = diskQueue;
+        if (queue != null) {
+            queue.close();
+        }
     }
 
     /** Returns the id for {@link #removeWaiter}, or 0 if the log has already grown and the callback is scheduled. */
@@ -67,7 +104,56 @@ public final class WakingLog extends LogManagerImpl {
 
     @Override
     public void appendEntries(List<LogEntry> entries, StableClosure done) {
-        super.appendEntries(entries, done);
+        CallerRunsQueue<?> queue = diskQueue;
+        Executor loop = DedicatedLoops.lent();
+        if (loop == null || queue == null) {
+            super.appendEntries(entries, done);
+        } else {
+            try {
+                queue.publishQuietly(() -> super.appendEntries(entries, done));
+            } finally {
+                drainOn(loop, queue);
+            }
+        }
+        if (!Thread.currentThread().equals(appender)) {
+            wakeWaiters();
+        }
+    }
+
+    private static void drainOn(Executor loop, CallerRunsQueue<?> queue) {
+        try {
+            loop.execute(queue::drain);
+        } catch (RejectedExecutionException closing) {
+            queue.wake();
+        }
+    }
+
+    /** Runs an action that appends a leader's entries, unless an append might block now. Returns whether it ran. */
+    public boolean tryAppend(Runnable action) {
+        CallerRunsQueue<?> queue = diskQueue;
+        if (queue == null || !queue.isHalfEmpty() || !appendLock.tryLock()) {
+            return false;
+        }
+        appender = Thread.currentThread();
+        try {
+            queue.publishQuietly(action);
+        } finally {
+            appender = null;
+            appendLock.unlock();
+            // Only now, because the woken threads need the lock. Replicators first: their entries have farther to go.
+            try {
+                wakeWaiters();
+            } catch (RuntimeException noThread) {
+                // Not passed on: the caller would conclude that nothing was appended.
+                LOG.error("a replicator could not be resumed", noThread);
+            } finally {
+                queue.wake();
+            }
+        }
+        return true;
+    }
+
+    private void wakeWaiters() {
         List<Waiter> woken;
         synchronized (waiters) {
             if (waiters.isEmpty()) {

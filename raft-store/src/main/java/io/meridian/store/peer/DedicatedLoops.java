@@ -10,9 +10,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +36,13 @@ public final class DedicatedLoops implements AutoCloseable {
     private boolean isClosed;
 
     private static final class LoopThread extends FastThreadLocalThread {
-        LoopThread(Runnable loop, String name) {
-            super(loop, name);
+        private final EventLoop loop;
+        // For this thread only.
+        private boolean isLent;
+
+        LoopThread(Runnable work, String name, EventLoop loop) {
+            super(work, name);
+            this.loop = loop;
             setDaemon(true);
         }
     }
@@ -47,6 +56,30 @@ public final class DedicatedLoops implements AutoCloseable {
         return Thread.currentThread() instanceof LoopThread;
     }
 
+    /** The calling thread's dedicated loop; null if it has none. */
+    public static @Nullable EventLoop current() {
+        return Thread.currentThread() instanceof LoopThread thread ? thread.loop : null;
+    }
+
+    /** Runs an action on the current dedicated loop, and lets it leave further work to the loop; see {@link #lent}. */
+    public static void lend(Runnable action) {
+        LoopThread thread = (LoopThread) Thread.currentThread();
+        thread.isLent = true;
+        try {
+            action.run();
+        } finally {
+            thread.isLent = false;
+        }
+    }
+
+    /**
+     * The current loop if the caller runs within {@link #lend}; otherwise null. Its tasks may block, and run once it
+     * has handled the messages that it has read.
+     */
+    public static @Nullable Executor lent() {
+        return Thread.currentThread() instanceof LoopThread thread && thread.isLent ? thread.loop : null;
+    }
+
     /** A loop for the caller's exclusive use until it is released; empty if none is left. */
     public synchronized Optional<EventLoop> acquire() {
         if (isClosed || (free.isEmpty() && all.size() == loopsMax)) {
@@ -56,9 +89,12 @@ public final class DedicatedLoops implements AutoCloseable {
             return Optional.of(free.pop());
         }
         String name = "meridian-link-" + (all.size() + 1);
-        ThreadFactory thread = loop -> new LoopThread(loop, name);
+        AtomicReference<EventLoop> created = new AtomicReference<>();
+        // The thread is created with the loop's first task.
+        ThreadFactory thread = work -> new LoopThread(work, name, Objects.requireNonNull(created.get()));
         try {
             all.add(new SingleThreadIoEventLoop(null, thread, NioIoHandler.newFactory()));
+            created.set(all.getLast());
             return Optional.of(all.getLast());
         } catch (ChannelException noDescriptors) {
             LOG.warn("a connection between nodes gets no thread of its own: {}", noDescriptors.toString());

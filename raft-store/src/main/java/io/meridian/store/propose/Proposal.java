@@ -90,7 +90,7 @@ public final class Proposal implements Closure {
     int commands;
     public long proposedNanos;
     /** Whether clients of another node are waiting for the entry to be applied on their node. */
-    boolean hasForwarded;
+    public boolean hasForwarded;
     /** See {@link Batcher.Log#isDiskBehind}. */
     boolean mayBeRefused;
     /** Whether the leader refuses writes for lack of disk space. */

@@ -10,10 +10,13 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
+import io.meridian.store.handoff.CallerRunsQueue;
+import io.meridian.store.handoff.RaftQueues;
 import io.meridian.store.logstorage.WakingLog;
 import io.meridian.store.timer.CoarseTimer;
 import java.lang.invoke.MethodHandle;
@@ -64,6 +67,8 @@ class NonBlockingNode extends NodeImpl {
 
     // Whether the last caller timed out; later callers then do not wait at all.
     private volatile boolean isStuck;
+    // Null until the node starts.
+    private volatile @Nullable CallerRunsQueue<?> tasks;
 
     /** A held lock on the node, released by close. */
     private interface Held extends AutoCloseable {
@@ -94,10 +99,48 @@ class NonBlockingNode extends NodeImpl {
         }
     }
 
-    /** Installs this log manager. Call it while the node starts; see {@link RaftStorage#beforeLogOpens}. */
-    void logManager(LogManager own) {
+    /**
+     * Installs this log manager and our task queue. Call it while the node starts; see
+     * {@link RaftStorage#beforeLogOpens}.
+     */
+    void install(WakingLog own) {
         if (LOG_MANAGER.getAndSet(this, own) == null) {
             throw new IllegalStateException("this version of JRaft creates its log manager later");
+        }
+        tasks = RaftQueues.replaceTaskQueue(this);
+    }
+
+    /** Appends the task to the log on this thread if no lock is in the way, otherwise on JRaft's. Does not block. */
+    @Override
+    public void apply(Task task) {
+        CallerRunsQueue<?> queue = tasks;
+        if (queue == null) {
+            super.apply(task);
+            return;
+        }
+        boolean isDrained = false;
+        try {
+            queue.publishQuietly(() -> super.apply(task));
+            if (LOG_MANAGER.get(this) instanceof WakingLog log && writeLock.tryLock()) {
+                try {
+                    isDrained = log.tryAppend(queue::drain);
+                } finally {
+                    writeLock.unlock();
+                }
+            }
+        } finally {
+            if (!isDrained) {
+                queue.wake();
+            }
+        }
+    }
+
+    @Override
+    public synchronized void join() throws InterruptedException {
+        super.join();
+        CallerRunsQueue<?> queue = tasks;
+        if (queue != null) {
+            queue.close();
         }
     }
 

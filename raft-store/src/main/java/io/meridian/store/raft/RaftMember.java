@@ -21,6 +21,7 @@ import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.store.transport.SpareVoters;
 import io.meridian.store.transport.TransportNodeOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -298,6 +299,11 @@ public final class RaftMember implements Supplier<Node> {
         options.block(replica);
     }
 
+    /** Paces the entries for voters that the quorum does not need. */
+    SpareVoters spareVoters() {
+        return options.spareVoters();
+    }
+
     /** Asks another replica for its term; see {@link PeerTransport#askTerm}. */
     public void askTerm(PeerId replica, long timeoutMillis, LongConsumer answer) {
         transport.askTerm(replica, raftName, timeoutMillis, answer);
@@ -417,7 +423,7 @@ public final class RaftMember implements Supplier<Node> {
         RestoredReplica.adopt(folder, options.getInitialConf().contains(self()), storage, options);
         transport.answerTerm(raftName, folder.directoryId(), storage::term);
         transport.guardEntries(raftName, guard::refusal);
-        storage.beforeLogOpens(() -> node.logManager(new WakingLog(this::replicate)));
+        storage.beforeLogOpens(() -> node.install(new WakingLog(this::replicate)));
         @Nullable RuntimeException unexpected = null;
         boolean started = false;
         try {
@@ -444,9 +450,11 @@ public final class RaftMember implements Supplier<Node> {
      * Resumes a replicator on the thread that sends to its node if that thread may block, otherwise on JRaft's pool.
      */
     private void replicate(String toNode, Runnable replicator) {
-        transport.threadOfEntriesTo(toNode).ifPresentOrElse(thread -> thread.execute(replicator), () -> {
-            var _ = ThreadPoolsFactory.runInThread(raftName, replicator);
-        });
+        transport
+                .threadOfEntriesTo(toNode)
+                .ifPresentOrElse(thread -> options.spareVoters().resume(toNode, replicator, thread), () -> {
+                    var _ = ThreadPoolsFactory.runInThread(raftName, replicator);
+                });
     }
 
     /** Stops JRaft's node with a bounded wait: its join never returns if it failed to open the log. */

@@ -58,6 +58,7 @@ final class InboundStream implements StreamObserver<RaftFrame>, Connection {
     private final PeerIdentity self;
     private final PeerRegions regions;
     private final RelayCache cache = new RelayCache();
+    private final InlineSyncs inlineSyncs = new InlineSyncs();
     private final PeerGate gate;
     private final Listener listener;
     private final ServerCallStreamObserver<RaftFrame> replies;
@@ -109,6 +110,11 @@ final class InboundStream implements StreamObserver<RaftFrame>, Connection {
     /** This stream's relay cache. Only for the thread that dispatches its requests. */
     RelayCache cache() {
         return cache;
+    }
+
+    /** Only for the thread that dispatches this stream's requests. */
+    InlineSyncs inlineSyncs() {
+        return inlineSyncs;
     }
 
     /** Sends the reply to a call, from any thread. The reply is dropped if the stream has closed. */

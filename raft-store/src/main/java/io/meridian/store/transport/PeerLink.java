@@ -24,8 +24,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -105,7 +105,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
 
     /** The thread that serves only this link, and so may block; null if there is none. */
     @Nullable
-    Executor dedicatedThread() {
+    ScheduledExecutorService dedicatedThread() {
         return loop;
     }
 

@@ -2,17 +2,21 @@
 package io.meridian.store.transport;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
+import io.meridian.store.peer.DedicatedLoops;
 import io.meridian.store.wire.RaftMessages;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -173,10 +179,49 @@ final class PeerRpcClient implements RpcClient {
             throw new RemotingException("it is no longer a desired voter");
         }
         String node = endpoint.getIp();
-        if (request instanceof AppendEntriesRequest entries && isLearner(entries.getPeerId())) {
-            callLearner(bound, node, entries, callback, timeoutMillis);
-        } else {
+        if (own == null || !(request instanceof AppendEntriesRequest entries)) {
             bound.call(node, (Message) request, callback, timeoutMillis);
+            return;
+        }
+        // Asks the replicator rather than the topology, which runs ahead of it: only a learner's replicator counts
+        // towards no majority.
+        ThreadId replicator = replicator(PeerId.parsePeer(entries.getPeerId()));
+        ReplicatorOptions sender = replicator == null ? null : Replicators.optionsOf(replicator);
+        if (sender != null && sender.getReplicatorType().isLearner()) {
+            callLearner(bound, node, entries, callback, timeoutMillis);
+        } else if (sender != null && entries.getEntriesCount() > 0) {
+            long lastIndex = entries.getPrevLogIndex() + entries.getEntriesCount();
+            own.spareVoters().sent(node);
+            bound.call(
+                    node,
+                    entries,
+                    new VoterReply(own.spareVoters(), node, lastIndex, sender.getBallotBox(), callback),
+                    timeoutMillis);
+        } else {
+            bound.call(node, entries, callback, timeoutMillis);
+        }
+    }
+
+    /** Passes a voter's reply to entries through {@link SpareVoters}, unless the link has no dedicated loop. */
+    private record VoterReply(
+            SpareVoters spares, String node, long lastIndex, BallotBox ballots, InvokeCallback replicator)
+            implements InvokeCallback {
+        @Override
+        public void complete(@Nullable Object reply, @Nullable Throwable error) {
+            ScheduledExecutorService link = DedicatedLoops.current();
+            if (link == null) {
+                replicator.complete(reply, error);
+                return;
+            }
+            boolean isRedundant = reply instanceof AppendEntriesResponse response
+                    && response.getSuccess()
+                    && lastIndex <= ballots.getLastCommittedIndex();
+            spares.replied(node, !isRedundant, () -> replicator.complete(reply, error), link);
+        }
+
+        @Override
+        public Executor executor() {
+            return replicator.executor();
         }
     }
 
@@ -194,15 +239,5 @@ final class PeerRpcClient implements RpcClient {
             bound.call(node, request, callback, timeoutMillis);
         }
         beats.sent(request);
-    }
-
-    /**
-     * Asks the replicator rather than the topology, which runs ahead of it: only a learner's replicator counts towards
-     * no majority.
-     */
-    private boolean isLearner(String replica) {
-        ThreadId replicator = replicator(PeerId.parsePeer(replica));
-        return replicator != null
-                && Replicators.optionsOf(replicator).getReplicatorType().isLearner();
     }
 }

@@ -133,7 +133,7 @@ final class PeerRpcServer implements RpcServer {
 
     /**
      * Hands a request to its executor; call it in arrival order. Does not block, except for entries on a dedicated
-     * loop, which are processed inline.
+     * loop, which are processed inline, and often synced on that loop too.
      */
     void dispatch(InboundStream stream, FrameReader.Received request) {
         Message message = request.message();
@@ -147,10 +147,12 @@ final class PeerRpcServer implements RpcServer {
             if (stream.trafficClass() != TrafficClass.TRAFFIC_CLASS_ENTRIES
                     || !(message instanceof AppendEntriesRequest entries)) {
                 executorOf(processor, message).execute(() -> handle(processor, call, message));
-            } else if (DedicatedLoops.isCurrent()) {
-                process(processor, call, entries);
-            } else {
+            } else if (!DedicatedLoops.isCurrent()) {
                 executorOf(processor, message).execute(() -> process(processor, call, entries));
+            } else if (stream.inlineSyncs().allows(entries)) {
+                DedicatedLoops.lend(() -> process(processor, call, entries));
+            } else {
+                process(processor, call, entries);
             }
         } catch (RejectedExecutionException e) {
             LOG.warn("No thread is available for {} from {}", request.kind(), stream.from());

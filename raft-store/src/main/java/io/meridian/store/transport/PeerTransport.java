@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -252,7 +253,7 @@ public final class PeerTransport implements AutoCloseable {
      * The thread dedicated to sending entries to a node and reading the replies. Tasks on it may block, which delays
      * only that link. Empty if the link shares its thread.
      */
-    public Optional<Executor> threadOfEntriesTo(String node) {
+    public Optional<ScheduledExecutorService> threadOfEntriesTo(String node) {
         return Optional.ofNullable(
                 link(node, TrafficClass.TRAFFIC_CLASS_ENTRIES).dedicatedThread());
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransportNodeOptions extends NodeOptions {
     private final PeerTransport transport;
+    private final SpareVoters spareVoters = new SpareVoters(System::nanoTime);
     private volatile @Nullable PeerRpcClient client;
     private volatile Function<String, PeerId> replicas = PeerTransport::peerId;
     private volatile boolean isStarted;
@@ -25,6 +26,10 @@ public final class TransportNodeOptions extends NodeOptions {
 
     PeerTransport transport() {
         return transport;
+    }
+
+    public SpareVoters spareVoters() {
+        return spareVoters;
     }
 
     /** Sets the lookup of a node's current Raft id in the group. The default is the node's initial id. */

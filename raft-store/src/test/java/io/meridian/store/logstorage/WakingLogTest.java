@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.logstorage;
 
+import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Status;
@@ -19,6 +20,8 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.ThreadId;
+import io.meridian.store.peer.DedicatedLoops;
+import io.meridian.store.peer.TransportThreads;
 import io.meridian.store.time.NodeClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -27,8 +30,10 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,17 +147,63 @@ final class WakingLogTest {
         assertThat(log.getEntry(2)).isNotNull();
     }
 
+    @Test
+    void aLentLoopWritesItsEntriesItselfAndOnlyAfterTheAppend() {
+        try (TransportThreads threads = TransportThreads.start(1)) {
+            Executor loop = threads.dedicated().acquire().orElseThrow();
+            // The log's own thread takes the entry if it is still awake.
+            eventually("the loop writes", () -> {
+                CompletableFuture<Boolean> isOnLoop = new CompletableFuture<>();
+                loop.execute(() -> DedicatedLoops.lend(() -> append(stored -> isOnLoop.complete(
+                        stored.isOk() && DedicatedLoops.isCurrent() && DedicatedLoops.lent() == null))));
+                return isOnLoop.join();
+            });
+        }
+        assertThat(storage.durableIndex()).isEqualTo(log.getLastLogIndex());
+    }
+
+    @Test
+    void replicatorsAreWokenAfterAnInlineAppend() {
+        var _ = await(0, replicatorTo("b"));
+
+        assertThat(log.tryAppend(this::append)).isTrue();
+
+        assertThat(handed).hasSize(1);
+        eventually("the entry is written", () -> storage.durableIndex() == 1);
+    }
+
+    @Test
+    void anExceptionInTheDiskQueueStopsTheLog() {
+        log.appendEntries(new ArrayList<>(), new LogManager.StableClosure() {
+            @Override
+            public void run(Status stored) {
+                throw new IllegalStateException("expected by the test");
+            }
+        });
+
+        eventually("it is reported", () -> !errors.isEmpty());
+        CompletableFuture<Status> later = new CompletableFuture<>();
+        append(later::complete);
+        assertThat(later.join().isOk()).isFalse();
+    }
+
     private long await(long lastIndexKnown, ThreadId replicator) {
         return log.wait(lastIndexKnown, (woken, _) -> wentOn.add(woken), replicator);
     }
 
     private void append() {
+        append(_ -> {});
+    }
+
+    private void append(Consumer<Status> onStored) {
         LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
         entry.setId(new LogId(0, 1));
         entry.setData(ByteBuffer.allocate(1));
         log.appendEntries(new ArrayList<>(List.of(entry)), new LogManager.StableClosure() {
             @Override
-            public void run(Status stored) {}
+            public void run(Status stored) {
+                onStored.accept(stored);
+            }
         });
     }
 
