@@ -57,6 +57,11 @@ public final class GroupWalks {
         Objects.requireNonNull(walk).progressed();
     }
 
+    /** What has piled up behind the running walk: the entries since its start, and old values. Needs no lock. */
+    public long backlogBytes() {
+        return Objects.requireNonNull(walk).backlogBytes();
+    }
+
     /** Finishes a walk, complete or not, by closing its cursor under the shared lock. */
     public void end(KeysSnapshot keys, Runnable close) {
         long stamp = lock.lockShared();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.memory;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.sun.management.ThreadMXBean;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.store.lock.GroupLock;
@@ -25,6 +26,7 @@ final class Walk {
     private long ceilingBytes;
     private long allocatedBefore;
     private volatile long keptBytes;
+    private final AtomicLong logBytes = new AtomicLong();
     private volatile long progressNanos;
 
     Walk(KeysSnapshot keys, GroupLock lock, LongSupplier nanoTime, long liveBytes, boolean isPacedByClient) {
@@ -43,6 +45,7 @@ final class Walk {
     /** Records that this thread starts applying an entry of this size. Needs the exclusive lock. */
     void beginEntry(int entryBytes) {
         ceilingBytes += entryBytes;
+        logBytes.addAndGet(entryBytes);
         allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
     }
 
@@ -84,6 +87,10 @@ final class Walk {
 
     long keptBytes() {
         return keptBytes;
+    }
+
+    long backlogBytes() {
+        return logBytes.get() + keptBytes;
     }
 
     boolean isPacedByClient() {

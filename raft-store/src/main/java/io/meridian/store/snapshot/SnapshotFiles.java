@@ -54,6 +54,9 @@ public final class SnapshotFiles {
     /** The bytes written between two syncs. One sync of a whole large file would stall the log's syncs behind it. */
     private static final long SYNC_BYTES = 8L << 20;
 
+    /** A snapshot slows down for other threads only while it has written this many times its backlog. */
+    private static final int LEAD_FACTOR = 8;
+
     private final String group;
     private final NodeClock nodeClock;
     private final Executor background;
@@ -185,10 +188,9 @@ public final class SnapshotFiles {
         }
     }
 
-    // Nothing depends on the yield.
-    @SuppressWarnings("ThreadPriorityCheck")
     private long write(AppliedState state, SnapshotCursor cursor, Path path, CRC32C checksum) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            SnapshotPacer pacer = new SnapshotPacer(nodeClock::nanos);
             boolean more = true;
             while (more) {
                 more = state.walks().take(() -> cursor.take(SnapshotCursor.BLOCK_BYTES));
@@ -196,8 +198,7 @@ public final class SnapshotFiles {
                     append(file, block, checksum);
                     state.walks().progressed();
                 });
-                // With few cores, an event loop that has woken would otherwise wait for the rest of this time slice.
-                Thread.yield();
+                pacer.afterBlock(file.position() > LEAD_FACTOR * state.walks().backlogBytes());
             }
             file.force(true);
             return file.position();
