@@ -5,6 +5,8 @@ package io.meridian.server.heap;
 final class TrimPolicy {
     private static final long SLACK_BYTES_MIN = 16L << 20;
     private static final int SLACK_DIVISOR = 25;
+    // The pauses of a trim are longer under load, and delay more clients.
+    private static final int BUSY_SLACK_FACTOR = 4;
 
     // After a marking cycle, G1 itself keeps up to 1.8 times the used heap, which includes the young generation.
     private static final int COMMITTED_FACTOR = 2;
@@ -36,11 +38,11 @@ final class TrimPolicy {
         leastOverheadBytes = Math.min(leastOverheadBytes, now.overheadBytes());
         peakOldBytes = Math.max(peakOldBytes, now.oldBytes());
         long slackBytes = Math.max(SLACK_BYTES_MIN, now.oldBytes() / SLACK_DIVISOR);
-        boolean hasGarbage = now.overheadBytes() - leastOverheadBytes > slackBytes;
+        long garbageBytes = now.overheadBytes() - leastOverheadBytes;
         boolean hasFreedRegions = peakOldBytes - now.oldBytes() > slackBytes;
         boolean hasExpanded = now.committedBytes()
                 > Math.max(trimmedCommittedBytes, COMMITTED_FACTOR * now.oldBytes() + COMMITTED_MARGIN_BYTES);
-        return hasGarbage || (now.isCalm() && (hasFreedRegions || hasExpanded));
+        return now.isCalm() ? garbageBytes > slackBytes || hasFreedRegions || hasExpanded : garbageBytes > BUSY_SLACK_FACTOR * slackBytes;
     }
 
     /** Takes the heap after a trim as the new baseline. */

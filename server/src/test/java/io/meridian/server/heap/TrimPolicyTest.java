@@ -24,13 +24,15 @@ class TrimPolicyTest {
     }
 
     @Test
-    void trimsOnceForPromotedGarbageEvenUnderLoad() {
-        assertThat(policy.isDue(busy(1_050, 1_700, 1_000))).isFalse();
-        assertThat(policy.isDue(busy(1_070, 1_700, 1_000))).isTrue();
+    void trimsOnceForPromotedGarbageAndToleratesMoreUnderLoad() {
+        assertThat(policy.isDue(calm(1_050, 1_700, 1_000))).isFalse();
+        assertThat(policy.isDue(calm(1_070, 1_700, 1_000))).isTrue();
+        assertThat(policy.isDue(busy(1_070, 1_700, 1_000))).isFalse();
+        assertThat(policy.isDue(busy(1_250, 1_700, 1_000))).isTrue();
 
-        policy.trimmed(busy(1_070, 1_100, 1_000));
+        policy.trimmed(busy(1_250, 1_300, 1_000));
 
-        assertThat(policy.isDue(busy(1_070, 1_800, 1_000))).isFalse();
+        assertThat(policy.isDue(calm(1_250, 2_100, 1_000))).isFalse();
     }
 
     @Test
