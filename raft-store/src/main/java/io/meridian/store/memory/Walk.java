@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.memory;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.sun.management.ThreadMXBean;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.store.lock.GroupLock;
 import java.lang.management.ManagementFactory;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**

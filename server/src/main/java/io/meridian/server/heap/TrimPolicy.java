@@ -42,7 +42,9 @@ final class TrimPolicy {
         boolean hasFreedRegions = peakOldBytes - now.oldBytes() > slackBytes;
         boolean hasExpanded = now.committedBytes()
                 > Math.max(trimmedCommittedBytes, COMMITTED_FACTOR * now.oldBytes() + COMMITTED_MARGIN_BYTES);
-        return now.isCalm() ? garbageBytes > slackBytes || hasFreedRegions || hasExpanded : garbageBytes > BUSY_SLACK_FACTOR * slackBytes;
+        return now.isCalm()
+                ? garbageBytes > slackBytes || hasFreedRegions || hasExpanded
+                : garbageBytes > BUSY_SLACK_FACTOR * slackBytes;
     }
 
     /** Takes the heap after a trim as the new baseline. */
