@@ -36,6 +36,9 @@ final class EvictionSample {
     /** The limit on the total length of the victims' names; a single name may exceed it. */
     private static final long NAMES_BYTES_MAX = 256 << 10;
 
+    /** A sampled key without its slot, which may be a copy of the value. */
+    private record Candidate(Bytes key, long bytes) {}
+
     private final @Nullable NumberedKeys[] numbered;
     private final EvictionPolicy policy;
     private final List<Set<Bytes>> chosen = new ArrayList<>();
@@ -46,7 +49,7 @@ final class EvictionSample {
 
     // The sample: each key's slot, numbered database, and rank combined with position. The lowest rank is evicted
     // first.
-    private Object[] slots = new Object[KEYS_MIN];
+    private Candidate[] candidates = new Candidate[KEYS_MIN];
     private int[] numbers = new int[KEYS_MIN];
     private long[] order = new long[KEYS_MIN];
     private int count;
@@ -168,12 +171,12 @@ final class EvictionSample {
     }
 
     private void add(int number, Object slot, long rank) {
-        if (count == slots.length) {
-            slots = Arrays.copyOf(slots, 2 * count);
+        if (count == candidates.length) {
+            candidates = Arrays.copyOf(candidates, 2 * count);
             numbers = Arrays.copyOf(numbers, 2 * count);
             order = Arrays.copyOf(order, 2 * count);
         }
-        slots[count] = slot;
+        candidates[count] = new Candidate(Slot.compact(Slot.key(slot)), Slot.memoryBytes(slot));
         numbers[count] = number;
         order[count] = rank << POSITION_BITS | count;
         count++;
@@ -182,11 +185,10 @@ final class EvictionSample {
     private void take(long bytes, int countMax) {
         for (int i = 0; i < count && chosenBytes < bytes && chosenCount < countMax && hasRoomForNames(); i++) {
             int position = (int) order[i] & ((1 << POSITION_BITS) - 1);
-            Object slot = slots[position];
-            Bytes key = Slot.key(slot);
+            Bytes key = candidates[position].key();
             if (chosen.get(numbers[position]).add(key)) {
                 chosenCount++;
-                chosenBytes += Slot.memoryBytes(slot);
+                chosenBytes += candidates[position].bytes();
                 namesBytes += key.length();
             }
         }

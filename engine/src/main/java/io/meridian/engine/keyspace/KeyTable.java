@@ -10,6 +10,7 @@ import io.meridian.engine.packed.Slabs;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,24 @@ final class KeyTable {
             }
         }
         return segment.slotAt(position);
+    }
+
+    /**
+     * Returns part of a key's record without a copy, and keeps it from changing; null unless the key is in a slab.
+     *
+     * @param part {@link Slabs#peekKey} or {@link Slabs#peekValue}
+     */
+    @Nullable
+    Bytes share(Bytes key, BiFunction<Slabs, Integer, Bytes> part) {
+        int tag = tagOf(key);
+        Segment segment = directory[indexOf(tag)];
+        int position = segment.find(tag, key);
+        int address = position < 0 ? NO_ADDRESS : segment.addressAt(position);
+        if (address == NO_ADDRESS) {
+            return null;
+        }
+        slabs.share(address);
+        return part.apply(slabs, address);
     }
 
     /** Records a read that another replica reported, for every key with this tag; there is rarely more than one. */

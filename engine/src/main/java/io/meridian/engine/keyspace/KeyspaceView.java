@@ -184,6 +184,9 @@ public interface KeyspaceView {
     /** Visits every unexpired key until the visitor returns false. */
     void forEach(BiPredicate<Bytes, Value> visitor);
 
+    /** Call this from a visitor that collects keys: a visited key may be a slice of a copy of its whole value. */
+    Bytes keep(Bytes visitedKey);
+
     /** The database's hidden keys, which only its main group has. A mutation may change them. */
     MeteredKeyspace hiddenKeys();
 

@@ -11,13 +11,28 @@ import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.packed.Slabs;
+import io.meridian.engine.value.StringValue;
+import io.meridian.engine.value.Value;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of one numbered database, with its indexes of key expiries and hash field expiries. */
 final class NumberedKeys {
+    // RANDOMKEY picks among this many keys after a random point, so that a key after a wide hash gap is not favoured.
+    private static final int PICKS = 16;
+
+    /**
+     * How much one command may copy out of slabs before it shares them instead. Otherwise a short request that repeats
+     * a key could fill the heap. It exceeds the default reply limit, because sharing makes the next writes copy slabs.
+     */
+    private static final long COPIED_BYTES_MAX = 16L << 20;
+
+    // A copy of this size costs little more than the objects that refer to it.
+    private static final int ALWAYS_COPIED_BYTES = 24;
+
     final KeyTable table;
     final ExpiryIndex expiries;
     final ExpiryIndex fieldExpiries;
@@ -114,6 +129,54 @@ final class NumberedKeys {
     @Nullable
     Object findAndTouch(Bytes key, long random, int number) {
         return table.findAndTouch(table.tagOf(key), key, stamps, random, number);
+    }
+
+    /** Whether a command that has been given this many bytes of strings and keys still gets copies. */
+    static boolean mayCopy(long copiedBytes) {
+        return copiedBytes <= COPIED_BYTES_MAX;
+    }
+
+    /** The value of a slot that was just found, without a reference to the slot if that is a copy. */
+    Value sharedValue(Object slot) {
+        if (!(slot instanceof byte[] packed)) {
+            return Slot.value(slot);
+        }
+        Bytes value = PackedString.value(packed);
+        Bytes kept =
+                value.length() <= ALWAYS_COPIED_BYTES ? value.copy() : table.share(Slot.key(slot), Slabs::peekValue);
+        return new StringValue(kept == null ? value : kept);
+    }
+
+    /** A key of this table without a reference to the copy of its slot. */
+    Bytes keyToKeep(Bytes key, long copiedBytes) {
+        if (key.length() == key.array().length) {
+            return key;
+        }
+        boolean isCopied = mayCopy(copiedBytes) || key.length() <= ALWAYS_COPIED_BYTES;
+        Bytes kept = isCopied ? key.copy() : table.share(key, Slabs::peekKey);
+        return kept == null ? key : kept;
+    }
+
+    /**
+     * Picks the slot that the two random numbers select, or the next acceptable one. The table must not be empty.
+     */
+    @Nullable
+    Object pick(long randomTag, long randomSkip, Predicate<Object> isAcceptable) {
+        KeyTable.Cursor cursor = table.cursorFrom(randomTag >>> 32);
+        long skip = Long.remainderUnsigned(randomSkip, Math.min(PICKS, table.size()));
+        // At most two passes: one to skip, one to find an acceptable key.
+        for (long left = 2 * table.size(); left > 0; left--) {
+            if (!cursor.advance()) {
+                cursor = table.cursorFrom(0);
+                cursor.advance();
+            }
+            if (skip > 0) {
+                skip--;
+            } else if (isAcceptable.test(cursor.slot())) {
+                return cursor.slot();
+            }
+        }
+        return null;
     }
 
     /** Whether {@link #findAndTouch} needs a random number. */

@@ -25,7 +25,10 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     /** Events are forwarded to nodes without a replica, and version 0.1.0 does not know the event "new". */
     private static final int NEW_EVENT_LEVEL = 2;
 
-    /** The most that a bulk change duplicates per changed element; that takes a few times as long as the change. */
+    /**
+     * A bulk change works in place if the duplicate would exceed this size per changed element. At this size, copying
+     * takes a few times as long as the change.
+     */
     private static final long DUPLICATED_BYTES_PER_ELEMENT = 16 << 10;
 
     private final long version;

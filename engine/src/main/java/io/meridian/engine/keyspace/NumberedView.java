@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * so.
  */
 public sealed class NumberedView implements KeyspaceView permits NumberedKeyspace {
-    // RANDOMKEY picks among this many keys after a random point, so that a key after a wide hash gap is not favoured.
-    private static final int PICKS = 16;
-
     final GroupKeys keys;
     final int database;
     private final int number;
@@ -59,6 +56,8 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private long workUnits;
     private int hits;
     private int misses;
+    // The strings and keys that this view alone, and so one command, has handed out.
+    private long copiedBytes;
     // The number of sibling views created. Each gets its own seed, so a transaction's commands draw different numbers.
     private long siblings;
     private @Nullable ScriptBudget scriptWork;
@@ -379,19 +378,30 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     @Override
     public Optional<Value> find(Bytes key) {
         Object slot = counted(key, touchedSlotOf(key));
-        return slot == null ? Optional.empty() : Optional.of(Slot.value(slot));
+        return slot == null ? Optional.empty() : Optional.of(valueOf(slot));
     }
 
     @Override
     public <V extends Value> Optional<V> find(Bytes key, Class<V> type) {
         Object slot = counted(key, touchedSlotOf(key));
-        return slot == null ? Optional.empty() : Optional.of(Slot.typed(slot, type));
+        return slot == null ? Optional.empty() : Optional.of(Slot.checked(valueOf(slot), type));
     }
 
     @Override
     public Optional<Value> peek(Bytes key) {
         Object slot = counted(key, slotOf(key));
-        return slot == null ? Optional.empty() : Optional.of(Slot.value(slot));
+        return slot == null ? Optional.empty() : Optional.of(valueOf(slot));
+    }
+
+    private Value valueOf(Object slot) {
+        copiedBytes += slot instanceof byte[] packed ? packed.length : 0;
+        return NumberedKeys.mayCopy(copiedBytes) ? Slot.value(slot) : awake().sharedValue(slot);
+    }
+
+    @Override
+    public Bytes keep(Bytes visitedKey) {
+        copiedBytes += visitedKey.length();
+        return awake().keyToKeep(visitedKey, copiedBytes);
     }
 
     @Override
@@ -468,27 +478,17 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public Optional<Bytes> randomKey() {
-        KeyTable table = held().table;
-        if (table.size() == 0) {
-            return Optional.empty();
-        }
-        KeyTable.Cursor cursor = table.cursorFrom(draw(0) >>> 32);
-        long skip = Long.remainderUnsigned(draw(1), Math.min(PICKS, table.size()));
-        // At most two passes: one to skip, one to find an unexpired key.
-        for (long left = 2 * table.size(); left > 0; left--) {
-            if (!cursor.advance()) {
-                cursor = table.cursorFrom(0);
-                cursor.advance();
-            }
-            if (skip > 0) {
-                skip--;
-            } else if (isVisible(cursor.slot())) {
-                return Optional.of(Slot.key(cursor.slot()));
-            } else {
-                chargeWork(1);
-            }
-        }
-        return Optional.empty();
+        NumberedKeys held = held();
+        Object picked = held.table.size() == 0
+                ? null
+                : held.pick(draw(0), draw(1), slot -> {
+                    boolean isVisible = isVisible(slot);
+                    if (!isVisible) {
+                        chargeWork(1);
+                    }
+                    return isVisible;
+                });
+        return Optional.ofNullable(picked).map(Slot::key);
     }
 
     @Override
@@ -496,21 +496,13 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         if (cursor < 0 || cursor >= KeyTable.TAG_END) {
             return 0;
         }
-        KeyTable.Cursor walk = held().table.cursorFrom(cursor);
-        int seen = 0;
-        int last = 0;
-        while (walk.advance()) {
-            // Keys with the same tag stay together, because the cursor could not separate them.
-            if (seen > 0 && seen >= count && walk.tag() != last) {
-                return Integer.toUnsignedLong(walk.tag());
+        long next = held().visitFrom(cursor, Math.max(1, count), slot -> {
+            if (isVisible(slot)) {
+                var _ = visitor.test(Slot.key(slot), Slot.value(slot));
             }
-            last = walk.tag();
-            seen++;
-            if (isVisible(walk.slot())) {
-                var _ = visitor.test(Slot.key(walk.slot()), Slot.value(walk.slot()));
-            }
-        }
-        return 0;
+            return 1;
+        });
+        return next == KeyTable.TAG_END ? 0 : next;
     }
 
     @Override

@@ -21,6 +21,7 @@ final class Slot {
     private static final int POSITION_BYTES = 15;
     private static final int EXPIRY_BYTES = 16;
     private static final int ENTRY_BYTES = 32;
+    private static final int PINNED_BYTES_MAX = 64;
 
     private Slot() {}
 
@@ -36,12 +37,23 @@ final class Slot {
     }
 
     static Value value(Object slot) {
-        return slot instanceof byte[] packed ? new StringValue(PackedString.value(packed)) : ((KeyEntry) slot).value;
+        return slot instanceof byte[] packed
+                ? new StringValue(compact(PackedString.value(packed)))
+                : ((KeyEntry) slot).value;
+    }
+
+    /** Copies a short part of a slot, so that it does not keep a long rest alive, which no limit would count. */
+    static Bytes compact(Bytes part) {
+        return part.array().length > 2L * part.length() + PINNED_BYTES_MAX ? part.copy() : part;
     }
 
     /** The slot's value; throws WRONGTYPE if it has another type. */
     static <V extends Value> V typed(Object slot, Class<V> type) {
-        Value value = value(slot);
+        return checked(value(slot), type);
+    }
+
+    /** Throws WRONGTYPE if the value has another type. */
+    static <V extends Value> V checked(Value value, Class<V> type) {
         if (!type.isInstance(value)) {
             throw Errors.wrongType();
         }

@@ -56,7 +56,10 @@ final class SnapshotPart {
         }
     }
 
-    /** A command that prepares a change in place saves the key, but leaves its version if it then changes nothing. */
+    /**
+     * Whether the slot is as it was at the snapshot's start, and not saved yet. The version is not enough: a key is
+     * saved before a change that may then not happen.
+     */
     private boolean isUnsavedOriginal(int tag, Object slot) {
         return Slot.version(slot) <= version && (saved.size() == 0 || saved.find(tag, Slot.key(slot)) == null);
     }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A slab allocator for the packed strings of one key table. A slab is a byte array of records of one size class.
  *
  * <p>Each class stays dense: a removal moves the class's newest record into the hole, so only one slab of a class is
- * partly filled, and nothing needs defragmenting. Records are overwritten and moved, so readers get copies. Addresses
+ * partly filled, and nothing needs defragmenting. Records are overwritten and moved, so readers get copies. A reader
+ * that cannot afford them {@linkplain #share shares} the slab, which is then copied before its next change. Addresses
  * depend on a replica's history, and must never affect a reply.
  *
  * <pre>
@@ -43,6 +44,7 @@ public final class Slabs {
     private static final byte[][] NO_SLABS = {};
     private static final SizeClass[] NO_CLASSES = {};
     private static final int[] NO_NUMBERS = {};
+    private static final boolean[] NO_FLAGS = {};
 
     /** Accepts no string, so that all of them remain arrays of their own. */
     public static final Slabs NONE = new Slabs(0);
@@ -50,6 +52,8 @@ public final class Slabs {
     private final int slabsMax;
     private byte[] @Nullable [] slabs = NO_SLABS;
     private @Nullable SizeClass[] classes = NO_CLASSES;
+    // By slab number. Readers only set these, and the group's lock publishes that to the writer.
+    private boolean[] isShared = NO_FLAGS;
     private int highestNumber;
     // The unused slab numbers up to the highest.
     private int[] freeNumbers = NO_NUMBERS;
@@ -127,13 +131,14 @@ public final class Slabs {
         int newest = addressOf(sizeClass.open, sizeClass.openEnd);
         byte[] open = slabAt(newest);
         if (newest != address) {
-            System.arraycopy(open, sizeClass.openEnd, slabAt(address), offsetOf(address), sizeClass.recordBytes);
+            System.arraycopy(open, sizeClass.openEnd, slabToChange(address), offsetOf(address), sizeClass.recordBytes);
             relocation.moved(newest, address);
         }
         if (sizeClass.openEnd == 0) {
             closeSlab(sizeClass);
         } else if (open.length - sizeClass.openEnd > 2 * sizeClass.growthBytes()) {
-            slabs[sizeClass.open] = Arrays.copyOf(open, sizeClass.openEnd + sizeClass.growthBytes());
+            slabs[sizeClass.open] = Arrays.copyOf(slabAt(newest), sizeClass.openEnd + sizeClass.growthBytes());
+            isShared[sizeClass.open] = false;
         }
     }
 
@@ -146,6 +151,18 @@ public final class Slabs {
     /** The key at an address; valid only until the next change. */
     public Bytes peekKey(int address) {
         return PackedString.key(slabAt(address), offsetOf(address) + LENGTH_BYTES);
+    }
+
+    /** The value at an address; valid only until the next change. */
+    public Bytes peekValue(int address) {
+        Bytes key = peekKey(address);
+        int start = key.offset() + key.length();
+        return Bytes.of(key.array(), start, offsetOf(address) + LENGTH_BYTES + lengthAt(address) - start);
+    }
+
+    /** Keeps valid whatever has been peeked from this record's slab. A reader may call it. */
+    public void share(int address) {
+        isShared[address >>> OFFSET_BITS] = true;
     }
 
     /** The expiry of the string at an address. */
@@ -177,7 +194,9 @@ public final class Slabs {
         int number = freeCount > 0 ? freeNumbers[--freeCount] : ++highestNumber;
         if (number >= slabs.length) {
             slabs = Arrays.copyOf(slabs, 2 * number);
+            isShared = Arrays.copyOf(isShared, 2 * number);
         }
+        isShared[number] = false;
         slabs[number] = new byte[sizeClass.growthBytes()];
         sizeClass.open = number;
         sizeClass.openEnd = 0;
@@ -207,13 +226,22 @@ public final class Slabs {
     }
 
     private void write(int address, byte[] packed) {
-        byte[] slab = slabAt(address);
+        byte[] slab = slabToChange(address);
         LENGTH.set(slab, offsetOf(address), (char) packed.length);
         System.arraycopy(packed, 0, slab, offsetOf(address) + LENGTH_BYTES, packed.length);
     }
 
     private int lengthAt(int address) {
         return (char) LENGTH.get(slabAt(address), offsetOf(address));
+    }
+
+    private byte[] slabToChange(int address) {
+        int number = address >>> OFFSET_BITS;
+        if (isShared[number]) {
+            slabs[number] = slabAt(address).clone();
+            isShared[number] = false;
+        }
+        return slabAt(address);
     }
 
     private byte[] slabAt(int address) {

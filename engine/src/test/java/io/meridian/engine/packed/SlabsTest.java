@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,30 @@ class SlabsTest {
 
         assertThat(copy).isEqualTo(packed(1, 100));
         assertThat(slabs.get(address)).isEqualTo(packed(1, 99));
+    }
+
+    @Test
+    void sharedRecordsSurviveOverwritesMovesAndReuse() {
+        IntStream.range(0, 2_000).forEach(i -> add(i, 100));
+        List<Bytes> keys = new ArrayList<>();
+        List<Bytes> values = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            int address = requireNonNull(addresses.get(key(i)));
+            slabs.share(address);
+            keys.add(slabs.peekKey(address));
+            values.add(slabs.peekValue(address));
+        }
+
+        assertThat(slabs.overwrite(requireNonNull(addresses.get(key(7))), packed(7, 99)))
+                .isTrue();
+        IntStream.range(500, 1_500).forEach(this::remove);
+        IntStream.range(2_000, 3_000).forEach(i -> add(i, 99));
+
+        assertThat(keys)
+                .isEqualTo(IntStream.range(0, 2_000).mapToObj(SlabsTest::key).toList());
+        assertThat(values).containsOnly(Bytes.of("v".repeat(100)));
+        assertThat(slabs.get(requireNonNull(addresses.get(key(7))))).isEqualTo(packed(7, 99));
+        addresses.forEach((key, address) -> assertThat(slabs.peekKey(address)).isEqualTo(key));
     }
 
     @Test

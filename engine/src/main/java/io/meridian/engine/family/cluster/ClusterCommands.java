@@ -231,7 +231,7 @@ public final class ClusterCommands {
             List<Reply> found = new ArrayList<>();
             keys.forEach((key, _) -> {
                 if (KeySlot.of(key) == slot) {
-                    found.add(new Reply.Bulk(key));
+                    found.add(new Reply.Bulk(keys.keep(key)));
                     Reply.checkItems(found.size());
                 }
                 return found.size() < count;

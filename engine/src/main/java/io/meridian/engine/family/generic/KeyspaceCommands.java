@@ -84,7 +84,7 @@ public final class KeyspaceCommands {
             BiPredicate<Bytes, Value> collect = (key, value) -> {
                 keys.chargeWork(matchesAll ? 0 : glob.workUnits(key));
                 if (matchesAll || glob.matches(key)) {
-                    found.add(new Reply.Bulk(key));
+                    found.add(new Reply.Bulk(keys.keep(key)));
                     Reply.checkItems(found.size());
                 }
                 return true;
@@ -117,7 +117,7 @@ public final class KeyspaceCommands {
                 keys.chargeWork(Math.min(batchSize, keys.size()));
                 long next = keys.scan(cursor, (int) batchSize, (key, value) -> {
                     if (options.matches(keys, key) && hasType(keys, value, options.type())) {
-                        found.add(new Reply.Bulk(key));
+                        found.add(new Reply.Bulk(keys.keep(key)));
                         bytes[0] += key.length();
                         if (options.withTypes()) {
                             found.add(Reply.Bulk.of(scannedType(keys, value)));
