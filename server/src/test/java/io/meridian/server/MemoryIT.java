@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,20 +84,56 @@ final class MemoryIT {
         }
     }
 
+    /** Half of every region is garbage then, so marking alone frees nothing. */
     @Test
-    void idleNodeGivesBackTheHeapOfFlushedKeys() throws Exception {
+    void idleNodeGivesBackTheHeapOfDeletedKeys() throws Exception {
         try (ServerProcess node = start("");
                 Client client = client(node)) {
-            for (int i = 0; i < 150; i++) {
-                assertThat(set(client, i)).isEqualTo("OK");
-            }
-            assertThat(Long.parseLong(memory(client).get("allocator_active"))).isGreaterThan(200L << 20);
+            fillSlabs(client, 100_000);
+            assertThat(Long.parseLong(memory(client).get("allocator_allocated")))
+                    .isGreaterThan(190L << 20);
 
-            assertThat(client.run("FLUSHALL")).isEqualTo("OK");
+            for (int from = 0; from < 100_000; from += 1_000) {
+                Stream<String> keys = IntStream.range(from, from + 700).mapToObj(i -> "k" + i);
+                assertThat(run(client, "DEL", keys)).isEqualTo("700");
+            }
 
             Await.until(
-                    "the heap to shrink", () -> Long.parseLong(memory(client).get("allocator_active")) < 100L << 20);
+                    "the heap to shrink", () -> Long.parseLong(memory(client).get("allocator_active")) < 190L << 20);
         }
+    }
+
+    /** A read of a slab makes a copy, and these commands would keep more copies than the heap holds. */
+    @Test
+    void commandsOnManyShortStringsNeedNoCopyOfThem() throws Exception {
+        try (ServerProcess node = start("");
+                Client client = client(node)) {
+            fillSlabs(client, 140_000);
+            List<String> all =
+                    IntStream.range(0, 140_000).mapToObj(i -> "k" + i).toList();
+
+            assertThat(run(client, "MGET", all.stream())).contains("max reply size exceeded");
+            assertThat(run(
+                            client,
+                            "BITOP OR target",
+                            Stream.generate(() -> "k0").limit(200_000)))
+                    .isEqualTo("2000");
+            assertThat(client.run("KEYS k*")).contains("k139999");
+            assertThat(client.run("SCAN 0 COUNT 1000000")).contains("k139999");
+        }
+    }
+
+    private static void fillSlabs(Client client, int count) {
+        String value = "v".repeat(2_000);
+        for (int from = 0; from < count; from += 200) {
+            Stream<String> pairs = IntStream.range(from, from + 200).boxed().flatMap(i -> Stream.of("k" + i, value));
+            assertThat(run(client, "MSET", pairs)).isEqualTo("OK");
+        }
+    }
+
+    private static String run(Client client, String start, Stream<String> rest) {
+        return Client.text(client.send(
+                Stream.concat(Stream.of(start.split(" ")), rest).map(Bytes::of).toArray(Bytes[]::new)));
     }
 
     /** The old and the new values together exceed the heap. */

@@ -33,10 +33,24 @@ public final class G1Trimmer {
     // Marking takes seconds if the heap holds millions of objects. Resting bounds its share of a core.
     private static final int REST_FACTOR = 20;
 
+    // G1 needs one collection to prepare the mixed ones, and the launcher spreads those over 16.
+    private static final int COLLECTIONS_MAX = 32;
+    private static final int COLLECTIONS_IN_VAIN_MAX = 3;
+    private static final Duration BETWEEN_COLLECTIONS = Duration.ofMillis(100);
+
+    // At most 64 MiB for each collection, in case an operator has chosen a large young generation.
+    private static final int FILLER_BYTES = 64 << 10;
+    private static final int FILLERS_MAX = 1024;
+    private static final byte[] NO_FILLER = {};
+
     private final HotSpotDiagnosticMXBean flags;
     private final MemoryPoolMXBean oldGeneration;
     private final LongSupplier dataBytes;
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    // Never read; it keeps the JIT compiler from eliminating the allocation.
+    @SuppressWarnings("UnusedVariable")
+    private volatile byte[] filler = NO_FILLER;
+
     private long pausedMillis;
     private long sampledNanos = System.nanoTime();
 
@@ -72,6 +86,7 @@ public final class G1Trimmer {
                 if (policy.isDue(sample())) {
                     Duration took = trim();
                     policy.trimmed(sample());
+                    compact();
                     Thread.sleep(took.multipliedBy(REST_FACTOR));
                 }
             }
@@ -102,6 +117,30 @@ public final class G1Trimmer {
                 Runtime.getRuntime().totalMemory() >> 20,
                 took.toMillis());
         return took;
+    }
+
+    /**
+     * Causes the mixed collections that follow a cycle, until they free nothing more. A cycle frees only regions that
+     * are entirely garbage, and G1 evacuates the others only when allocation fills the young generation.
+     */
+    private void compact() throws InterruptedException {
+        int inVain = 0;
+        for (int i = 0; i < COLLECTIONS_MAX && inVain < COLLECTIONS_IN_VAIN_MAX; i++) {
+            long oldBytes = oldGeneration.getUsage().getUsed();
+            long before = collections();
+            for (int arrays = 0; arrays < FILLERS_MAX && collections() == before; arrays++) {
+                filler = new byte[FILLER_BYTES];
+            }
+            filler = NO_FILLER;
+            inVain = oldGeneration.getUsage().getUsed() < oldBytes ? 0 : inVain + 1;
+            Thread.sleep(BETWEEN_COLLECTIONS);
+        }
+    }
+
+    private long collections() {
+        return collectors.stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
     }
 
     private TrimPolicy.Sample sample() {

@@ -21,7 +21,7 @@ final class TrimPolicy {
      * The state of the heap.
      *
      * @param oldBytes the used part of the old generation, with its garbage
-     * @param dataBytes the keys and values, by the memory account
+     * @param dataBytes the keys and values, by the memory accounting
      * @param isCalm whether collections are so rare that G1 would not expand the heap again
      */
     record Sample(long oldBytes, long committedBytes, long dataBytes, boolean isCalm) {
