@@ -10,6 +10,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
+import java.util.Optional;
 
 /** The ways in which event loops can serve client sockets, fastest first (ADR 0092). */
 public enum ClientTransport {
@@ -23,6 +24,11 @@ public enum ClientTransport {
     /** A full submission queue is submitted early. Rings count against RLIMIT_MEMLOCK, so they are kept small. */
     private static final int RING_ENTRIES = 256;
 
+    static {
+        // Netty repeats a failed multishot accept at once. A process without free descriptors would spin, and log each.
+        System.getProperties().putIfAbsent("io.netty.iouring.acceptMultiShotEnabled", "false");
+    }
+
     /** This transport if the system supports it, otherwise the next one that it does. */
     public ClientTransport orFallback() {
         return isAvailable() ? this : fallback().orFallback();
@@ -35,11 +41,20 @@ public enum ClientTransport {
 
     public boolean isAvailable() {
         return switch (this) {
-            // Buffer rings are not used. They indicate Linux 5.19, which also reports whether a socket has more input.
+            // Needs Linux 5.19, which reports whether a socket has more input. Buffer rings came with that version.
             case IO_URING -> IoUring.isAvailable() && IoUring.isRegisterBufferRingSupported();
             case EPOLL -> Epoll.isAvailable();
             case NIO -> true;
         };
+    }
+
+    /** Why this transport is not available; empty if it is. */
+    public Optional<String> unavailability() {
+        if (isAvailable()) {
+            return Optional.empty();
+        }
+        Throwable cause = this == IO_URING ? IoUring.unavailabilityCause() : Epoll.unavailabilityCause();
+        return Optional.of(cause == null ? "Linux is too old" : cause.toString());
     }
 
     public IoHandlerFactory handlers() {

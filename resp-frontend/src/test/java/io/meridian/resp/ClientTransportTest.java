@@ -51,6 +51,21 @@ final class ClientTransportTest {
     }
 
     @Test
+    void shutdownClosesTheConnectionOfAClientThatDoesNotRead() {
+        try (RawClient client = resp.login();
+                RawClient other = resp.login()) {
+            client.command("SET", "k", "v".repeat(500_000)).send("GET k\r\n".repeat(60));
+            RespFixture.roundTrips(other, 100);
+
+            resp.server().shutdownOutput(100);
+            resp.server().close();
+
+            RespFixture.eventually(
+                    "closed", () -> resp.node().router().sessions().count() == 0);
+        }
+    }
+
+    @Test
     void unauthenticatedClientGetsMoreErrorsThanItMayLeaveUnread() {
         int commands = 1_500;
         try (RawClient client = resp.connect()) {

@@ -40,6 +40,7 @@ public final class ClientPort implements AutoCloseable {
 
     private static final long ACTION_MILLIS = 1_000;
     private static final long LINGER_MILLIS = 500;
+    private static final long CLOSE_MILLIS = 10_000;
 
     private final ClientTls tls;
     private final Proxies proxies;
@@ -254,6 +255,6 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         stopAccepting();
-        open.close().awaitUninterruptibly();
+        open.close().awaitUninterruptibly(CLOSE_MILLIS);
     }
 }

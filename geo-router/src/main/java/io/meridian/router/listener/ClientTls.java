@@ -110,11 +110,9 @@ public final class ClientTls {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         // Without a handshake the client may use plaintext, and would read close_notify as part of the response.
         if (tls == null || !tls.handshakeFuture().isSuccess()) {
-            var _ = channel.shutdownOutput();
+            IoUringSockets.shutdownOutput(channel);
         } else {
-            var _ = tls.closeOutbound().addListener(_ -> {
-                var _ = channel.shutdownOutput();
-            });
+            var _ = tls.closeOutbound().addListener(_ -> IoUringSockets.shutdownOutput(channel));
         }
     }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.listener;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.uring.IoUringSocketChannel;
 import java.io.IOException;
@@ -19,6 +21,21 @@ public final class IoUringSockets {
     /** Whether a flush only submits the output, so that unsent bytes right after it do not mean a full socket. */
     public static boolean flushesAsynchronously(Channel channel) {
         return channel instanceof IoUringSocketChannel;
+    }
+
+    /**
+     * Half-closes a socket; on io_uring only once its pending output is sent. With a send in flight, Netty would fail
+     * on that send's completion, and could never close the socket.
+     */
+    static void shutdownOutput(DuplexChannel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (flushesAsynchronously(channel) && first != null) {
+            var _ = first.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> {
+                var _ = channel.shutdownOutput();
+            });
+        } else {
+            var _ = channel.shutdownOutput();
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -28,6 +29,10 @@ public record EventLoops(EventLoopGroup group, ClientTransport transport) implem
 
     static EventLoops start(
             int threads, ClientTransport preferred, Function<ClientTransport, IoHandlerFactory> handlers) {
+        preferred
+                .unavailability()
+                .ifPresent(reason ->
+                        LOG.info("{} is not available: {}", preferred.name().toLowerCase(Locale.ROOT), reason));
         ClientTransport transport = preferred.orFallback();
         try {
             DefaultThreadFactory named = new DefaultThreadFactory("client", true);
