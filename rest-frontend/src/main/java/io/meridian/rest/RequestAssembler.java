@@ -70,8 +70,6 @@ final class RequestAssembler {
     private long announcedBytes;
     // The budget held for request bodies: the incoming one, the queued ones and the one being processed.
     private long budgetBytes;
-    // The body bytes charged to the wire, until the connection or stream closes.
-    private long chargedBytes;
     private boolean refusing;
 
     RequestAssembler(RestConnection connection, Timeouts timeouts, ResponseWire wire, BodyBudget budget) {
@@ -120,7 +118,7 @@ final class RequestAssembler {
     void onClosed() {
         var _ = held.take();
         body = EMPTY;
-        wire.onClosed(chargedBytes);
+        wire.onClosed();
         adjustBudget(-budgetBytes);
     }
 
@@ -376,7 +374,6 @@ final class RequestAssembler {
                     RestErrors.bodiesTooLarge(server.limits().bodyBytesMax()));
             return;
         }
-        chargedBytes += count;
         if (count > 0) {
             if (length > announcedBytes) {
                 // The body is chunked, so its total length is unknown.

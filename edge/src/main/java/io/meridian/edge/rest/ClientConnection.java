@@ -313,7 +313,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         finish();
         releaseHead();
-        wire.onClosed(0);
+        wire.onClosed();
     }
 
     @Override

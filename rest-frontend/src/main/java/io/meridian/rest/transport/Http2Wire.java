@@ -38,6 +38,7 @@ final class Http2Wire implements ResponseWire {
     private @Nullable ChannelFuture last;
     private @Nullable Runnable waiter;
     // The bytes of unencoded replies that are charged to the connection for this stream.
+    private long bodyBytes;
     private long replyBytes;
     // The part of those bytes that is held while the request is blocked.
     private long blockedBytes;
@@ -71,6 +72,8 @@ final class Http2Wire implements ResponseWire {
         int size = Http2Streams.HEAD_BYTES + (hasNoBody ? 0 : body.length);
         streams.addUnsent(size);
         releaseReplies();
+        // The client may send its next request before this stream has closed.
+        releaseBody();
         ChannelFuture head = ctx.write(new DefaultHttp2HeadersFrame(headers, hasNoBody));
         ChannelFuture end = hasNoBody ? head : ctx.write(new DefaultHttp2DataFrame(Unpooled.wrappedBuffer(body), true));
         last = end.addListener(written -> {
@@ -144,17 +147,24 @@ final class Http2Wire implements ResponseWire {
 
     @Override
     public boolean tryReserveBody(long bytes) {
-        return streams.tryReserveBody(bytes);
+        boolean isReserved = streams.tryReserveBody(bytes);
+        bodyBytes += isReserved ? bytes : 0;
+        return isReserved;
+    }
+
+    private void releaseBody() {
+        streams.releaseBody(bodyBytes);
+        bodyBytes = 0;
     }
 
     @Override
-    public void onClosed(long keptBytes) {
+    public void onClosed() {
         isClosed = true;
         if (waiter != null) {
             streams.cancelWait(waiter);
             waiter = null;
         }
-        streams.releaseBody(keptBytes);
+        releaseBody();
         releaseReplies();
         streams.resume();
     }

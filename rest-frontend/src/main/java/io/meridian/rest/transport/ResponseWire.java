@@ -48,7 +48,7 @@ public interface ResponseWire {
     void fail(ChannelHandlerContext ctx, Throwable cause);
 
     /** Releases the budget for bodies and replies, after the connection or stream has closed. */
-    default void onClosed(long bodyBytes) {}
+    default void onClosed() {}
 
     /** Tries to reserve budget for more bytes of a request body, until the connection or stream closes. */
     default boolean tryReserveBody(long bytes) {
