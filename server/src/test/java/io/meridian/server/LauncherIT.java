@@ -22,6 +22,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the launcher of the distribution that this build produced. */
 final class LauncherIT {
@@ -73,6 +75,14 @@ final class LauncherIT {
                 .containsPattern("MaxHeapSize +:?= 8[0-9]{7} ")
                 .containsPattern("UseCompactObjectHeaders +:?= true")
                 .contains("Meridian ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:NewRatio=2", "-XX:-UseG1GC -XX:+UseParallelGC"})
+    void youngGenerationFollowsTheUsersCollectorOptions(String options) throws Exception {
+        Map<String, String> environment = Map.of("MERIDIAN_JAVA_OPTS", options + " -Xmx1g -XX:+PrintFlagsFinal");
+
+        assertThat(run(LAUNCHER, environment, "server", "--help")).containsPattern(" MaxNewSize +:?= 3[0-9]{8} ");
     }
 
     /** The JVM silently ignores a compile command whose method does not exist. */
