@@ -236,8 +236,10 @@ public final class CompareCommand implements Callable<Integer> {
         if (largeRounds < 1 || tailSeconds < 1) {
             throw new ParameterException(spec.commandLine(), "--large-rounds and --tail-seconds must be at least 1");
         }
-        if (largeKeys < LargeLoads.KEYS_MIN) {
-            throw new ParameterException(spec.commandLine(), "--large-keys must be at least " + LargeLoads.KEYS_MIN);
+        if (largeKeys < LargeLoads.KEYS_MIN || largeKeys > Integer.MAX_VALUE) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--large-keys must be at least " + LargeLoads.KEYS_MIN + " and at most " + Integer.MAX_VALUE);
         }
         if (isInTurns && beside != null) {
             throw new ParameterException(spec.commandLine(), "--beside always takes turns; omit --in-turns");

@@ -59,6 +59,11 @@ public final class Machine {
         return kibibytes(PROC.resolve(Long.toString(pid)).resolve("status"), "VmRSS:") * 1024;
     }
 
+    /** The highest resident memory of a process since its start. */
+    public static long peakResidentBytes(long pid) {
+        return kibibytes(PROC.resolve(Long.toString(pid)).resolve("status"), "VmHWM:") * 1024;
+    }
+
     /** A one-line description of the machine: cores, CPU model, memory and kernel. */
     public static String description() {
         String model = value(PROC.resolve("cpuinfo"), "model name");

@@ -95,8 +95,14 @@ final class HugeStage implements Stage {
                 Optional.of(measured.usage()),
                 String.format(
                         Locale.ROOT,
-                        "the command took %.0f ms; p99 of `linearizable` reads: %.1f ms",
+                        "the command took %.0f ms; the longest of %,d reads %.1f ms; p99 of `linearizable` reads: %.1f ms",
                         run.nanos() / 1e6,
+                        run.readsAt("eventual").getTotalCount()
+                                + run.readsAt("session").getTotalCount(),
+                        Math.max(
+                                        run.readsAt("eventual").getMaxValue(),
+                                        run.readsAt("session").getMaxValue())
+                                / 1e6,
                         p99Millis(run, "linearizable")));
     }
 

@@ -207,13 +207,19 @@ final class TailStage implements Stage {
                 .map(pid -> Machine.residentBytes(pid) / MillionKeys.MEBI)
                 .toList();
         String each = resident.stream().map(Unit.MEBIBYTES::text).collect(Collectors.joining(", "));
+        String peak = "the peak, bulk load included, was "
+                + Unit.MEBIBYTES.text(system.pids().stream()
+                                .mapToLong(Machine::peakResidentBytes)
+                                .max()
+                                .orElseThrow()
+                        / MillionKeys.MEBI);
         recorder.add(
                 size.resident.of(peer),
                 new Sample(
                         Collections.max(resident),
                         OptionalDouble.empty(),
                         Optional.empty(),
-                        resident.size() == 1 ? "" : "the largest of " + each + ", without a forced GC"));
+                        resident.size() == 1 ? peak : "the largest of " + each + ", without a forced GC; " + peak));
     }
 
     private static double millis(Histogram nanos, double percentile) {
