@@ -9,7 +9,7 @@ import io.meridian.router.pubsub.Subscribers;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.LeaderCalls;
 import io.meridian.router.session.GroupAccess;
-import io.meridian.router.stats.LatencySampler;
+import io.meridian.router.stats.LoopCommandStats;
 import io.meridian.router.stats.LoopTraffic;
 import io.meridian.router.tracking.TrackingTable;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,7 +26,7 @@ public final class LoopContext {
     private final GroupAccess groups;
     private final TrackingTable trackingTable = new TrackingTable();
     private final Subscribers listeners;
-    private final LatencySampler timing;
+    private final LoopCommandStats timing;
     private final LoopTraffic traffic;
 
     LoopContext(NodeParts node, ScheduledExecutorService executor) {
@@ -50,7 +50,7 @@ public final class LoopContext {
                 node.pubSub().registry(),
                 trackingTable,
                 node.sessions().rules().events());
-        this.timing = new LatencySampler(node.context().commands(), node.counters());
+        this.timing = new LoopCommandStats(node.context().commands(), node.counters());
     }
 
     /** Opens a session for a new connection of this loop. */
@@ -89,7 +89,7 @@ public final class LoopContext {
         return listeners;
     }
 
-    LatencySampler timing() {
+    LoopCommandStats timing() {
         return timing;
     }
 

@@ -51,7 +51,7 @@ final class EntryPages {
         pages[page][position & (PAGE_ENTRIES - 1)] = entry;
     }
 
-    /** Frees the page after that of a vacated position, whose own page stays for the next addition. */
+    /** Frees the page after the one that holds this position. One spare page avoids reallocating at a boundary. */
     void trimAfter(int position) {
         int next = (position >>> PAGE_BITS) + 1;
         if (next < pages.length && pages[next].length > 0) {

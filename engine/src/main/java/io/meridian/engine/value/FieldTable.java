@@ -35,8 +35,8 @@ public final class FieldTable {
     private long arrayBytes;
     private boolean ordered = true;
 
-    // The index; see Slots. Volatile because readers build it lazily under the shared lock; concurrent builds give the
-    // same result.
+    // The index; see FieldIndex. Volatile because readers build it lazily under the shared lock; concurrent builds
+    // give the same result.
     private volatile long @Nullable [] slots;
     // If present, it replaces the entries and the slots.
     private @Nullable Split split;
@@ -101,7 +101,10 @@ public final class FieldTable {
     /** The heap bytes, computed from the size alone; spare capacity from growing and shrinking is ignored. */
     public long memoryBytes() {
         // The reference array has a quarter of spare capacity on average.
-        return OBJECT_BYTES + HeapBytes.array(size * 5L) + HeapBytes.array(Slots.lengthFor(size) * 8L) + arrayBytes;
+        return OBJECT_BYTES
+                + HeapBytes.array(size * 5L)
+                + HeapBytes.array(FieldIndex.lengthFor(size) * 8L)
+                + arrayBytes;
     }
 
     public Bytes fieldAt(int position) {
@@ -141,7 +144,7 @@ public final class FieldTable {
     private int find(int tag, Bytes field) {
         long[] index = slotsOf(tag);
         int slot = slotOf(index, tag, field);
-        return slot < 0 ? -1 : Slots.position(index[slot]);
+        return slot < 0 ? -1 : FieldIndex.position(index[slot]);
     }
 
     /** Sets a field; a new field goes to the end. Returns whether the field is new. */
@@ -197,10 +200,10 @@ public final class FieldTable {
         if (slot < 0) {
             return false;
         }
-        int position = Slots.position(index[slot]);
+        int position = FieldIndex.position(index[slot]);
         discount(entryAt(position));
         if (split == null) {
-            Slots.free(index, slot);
+            FieldIndex.free(index, slot);
         } else {
             indexOf(split).remove(tag, slot);
         }
@@ -208,7 +211,7 @@ public final class FieldTable {
         if (ordered) {
             System.arraycopy(entries, position + 1, entries, position, last - position);
             for (int i = 0; i < index.length; i++) {
-                if (Slots.position(index[i]) > position) {
+                if (FieldIndex.position(index[i]) > position) {
                     index[i]--;
                 }
             }
@@ -225,7 +228,7 @@ public final class FieldTable {
         Bytes field = fieldAt(size - 1);
         int tag = tagOf(field);
         long[] index = slotsOf(tag);
-        index[slotOf(index, tag, field)] = Slots.of(tag, position);
+        index[slotOf(index, tag, field)] = FieldIndex.of(tag, position);
         storeAt(position, entryAt(size - 1));
     }
 
@@ -237,7 +240,7 @@ public final class FieldTable {
         entries[to] = entry;
         long[] index = slots();
         for (int i = 0; i < index.length; i++) {
-            int position = Slots.position(index[i]);
+            int position = FieldIndex.position(index[i]);
             if (position == from) {
                 index[i] += to - from;
             } else if (position >= Math.min(from, to) && position <= Math.max(from, to)) {
@@ -270,7 +273,7 @@ public final class FieldTable {
         if (split == null && size == entries.length) {
             grow();
         }
-        long slot = Slots.of(tag, size);
+        long slot = FieldIndex.of(tag, size);
         storeAt(size++, entry);
         count(entry);
         if (split != null) {
@@ -282,11 +285,11 @@ public final class FieldTable {
         }
         long[] index = slots;
         if (index != null) {
-            if (Slots.isCrowded(index, size)) {
-                index = Slots.resized(index, index.length * 2);
+            if (FieldIndex.isCrowded(index, size)) {
+                index = FieldIndex.resized(index, index.length * 2);
                 slots = index;
             }
-            Slots.place(index, slot);
+            FieldIndex.place(index, slot);
         }
     }
 
@@ -322,8 +325,8 @@ public final class FieldTable {
                 entries = Arrays.copyOf(entries, Math.max(ENTRIES_MIN, size + (size >> 2)));
             }
             long[] index = slots();
-            if (Slots.isSparse(index, size)) {
-                slots = Slots.resized(index, index.length >> 1);
+            if (FieldIndex.isSparse(index, size)) {
+                slots = FieldIndex.resized(index, index.length >> 1);
             }
         } else if (size >= SPLIT_SIZE_MIN) {
             split.entries.trimAfter(size);
@@ -361,10 +364,10 @@ public final class FieldTable {
     }
 
     private long[] builtSlots() {
-        long[] index = new long[Slots.lengthFor(size)];
+        long[] index = new long[FieldIndex.lengthFor(size)];
         for (int i = 0; i < size; i++) {
             int tag = tagOf(fieldAt(i));
-            Slots.place(index, newSlot(index, tag, i));
+            FieldIndex.place(index, newSlot(index, tag, i));
         }
         return index;
     }
@@ -383,16 +386,16 @@ public final class FieldTable {
         if (slotOf(index, tag, fieldAt(position)) >= 0) {
             throw new CorruptBytesException("duplicate field");
         }
-        return Slots.of(tag, position);
+        return FieldIndex.of(tag, position);
     }
 
     private int tagOf(Bytes field) {
-        return Slots.tag(hash.hash(field));
+        return FieldIndex.tag(hash.hash(field));
     }
 
     private int slotOf(long[] index, int tag, Bytes field) {
-        for (int slot = Slots.home(index, tag); index[slot] != 0; slot = Slots.next(index, slot)) {
-            if (Slots.tag(index[slot]) == tag && holds(entryAt(Slots.position(index[slot])), field)) {
+        for (int slot = FieldIndex.home(index, tag); index[slot] != 0; slot = FieldIndex.next(index, slot)) {
+            if (FieldIndex.tag(index[slot]) == tag && holds(entryAt(FieldIndex.position(index[slot])), field)) {
                 return slot;
             }
         }

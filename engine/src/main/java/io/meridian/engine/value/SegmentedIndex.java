@@ -4,7 +4,8 @@ package io.meridian.engine.value;
 import java.util.Arrays;
 
 /**
- * The index of a large {@link FieldTable}: arrays of {@link Slots} of one length, chosen by the highest bits of a tag.
+ * The index of a large {@link FieldTable}: arrays of {@link FieldIndex} of one length, chosen by the highest bits of a
+ * tag.
  *
  * <p>It grows and shrinks by splitting or merging one segment at a time (extendible hashing; Fagin et al. 1979), so no
  * write rehashes the whole index.
@@ -69,9 +70,9 @@ final class SegmentedIndex {
 
     /** The content as a single array. */
     long[] flattened(int count) {
-        long[] slots = new long[Slots.lengthFor(count)];
+        long[] slots = new long[FieldIndex.lengthFor(count)];
         for (int i = 0; i < directory.length; i += width(directory[i])) {
-            Slots.placeAll(slots, directory[i].slots);
+            FieldIndex.placeAll(slots, directory[i].slots);
         }
         return slots;
     }
@@ -82,11 +83,11 @@ final class SegmentedIndex {
     }
 
     void add(long slot) {
-        int at = prefix(Slots.tag(slot), depth);
+        int at = prefix(FieldIndex.tag(slot), depth);
         Segment segment = directory[at];
-        Slots.place(segment.slots, slot);
+        FieldIndex.place(segment.slots, slot);
         if (++segment.count > COUNT_MAX) {
-            split(Slots.tag(slot), segment);
+            split(FieldIndex.tag(slot), segment);
         }
     }
 
@@ -94,12 +95,12 @@ final class SegmentedIndex {
     void remove(int tag, int offset) {
         int at = prefix(tag, depth);
         Segment segment = directory[at];
-        Slots.free(segment.slots, offset);
+        FieldIndex.free(segment.slots, offset);
         segment.count--;
         if (segment.depth > 0) {
             Segment buddy = directory[at ^ width(segment)];
             if (buddy.depth == segment.depth && buddy.count + segment.count <= MERGED_COUNT_MAX) {
-                Slots.placeAll(segment.slots, buddy.slots);
+                FieldIndex.placeAll(segment.slots, buddy.slots);
                 segment.count += buddy.count;
                 segment.depth--;
                 enter(at, segment);
@@ -118,9 +119,9 @@ final class SegmentedIndex {
         Segment upper = new Segment(new long[SEGMENT_SLOTS], ++lower.depth, 0);
         for (int offset = 0; offset < SEGMENT_SLOTS; offset++) {
             // Freeing a slot may move a later one here.
-            while ((prefix(Slots.tag(lower.slots[offset]), lower.depth) & 1) == 1) {
-                Slots.place(upper.slots, lower.slots[offset]);
-                Slots.free(lower.slots, offset);
+            while ((prefix(FieldIndex.tag(lower.slots[offset]), lower.depth) & 1) == 1) {
+                FieldIndex.place(upper.slots, lower.slots[offset]);
+                FieldIndex.free(lower.slots, offset);
                 upper.count++;
             }
         }

@@ -43,7 +43,7 @@ class MemoryAccountTest {
                 double reportedBytes = Long.parseLong(words[2]) / (words[0].endsWith("of 1 MiB") ? 0.75 : 1);
                 // Tables shrink only when they are half empty.
                 int tolerance = words[0].endsWith("removed") ? 15 : 10;
-                // Replies fix the account, which includes an object header that a string in a slab does not have.
+                // Replies depend on the accounting, so it still includes a header that a string in a slab lacks.
                 int excess = words[0].matches("(tiny strings|strings that end).*") ? 35 : tolerance;
                 all.assertThat(100 * Long.parseLong(words[1]) / reportedBytes)
                         .as(words[0])

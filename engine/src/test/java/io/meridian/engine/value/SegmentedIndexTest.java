@@ -41,7 +41,7 @@ final class SegmentedIndexTest {
 
     private void add(int from, int to) {
         for (int position = from; position < to; position++) {
-            index.add(Slots.of(tagOf(position), position));
+            index.add(FieldIndex.of(tagOf(position), position));
         }
     }
 
@@ -60,8 +60,8 @@ final class SegmentedIndexTest {
 
     private static int offsetOf(SegmentedIndex index, int position) {
         long[] slots = index.slotsOf(tagOf(position));
-        for (int at = Slots.home(slots, tagOf(position)); slots[at] != 0; at = Slots.next(slots, at)) {
-            if (Slots.position(slots[at]) == position) {
+        for (int at = FieldIndex.home(slots, tagOf(position)); slots[at] != 0; at = FieldIndex.next(slots, at)) {
+            if (FieldIndex.position(slots[at]) == position) {
                 return at;
             }
         }

@@ -19,7 +19,7 @@ import io.meridian.router.quota.ClientQuota;
 import io.meridian.router.script.ScriptCalls;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.HotKeyLog;
-import io.meridian.router.stats.LatencySampler;
+import io.meridian.router.stats.LoopCommandStats;
 import io.meridian.router.stats.Monitors;
 import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.stats.SlowLog;
@@ -35,7 +35,7 @@ public final class CommandRecorder {
     private final NodeContext context;
     private final ClientQuota quota;
     private final ScriptCalls scripts;
-    private final LatencySampler timing;
+    private final LoopCommandStats timing;
     private final Counters counters;
     private final Monitors monitors;
     private final ClientState clientState;
@@ -47,7 +47,7 @@ public final class CommandRecorder {
             ClientContext client,
             ClientQuota quota,
             ScriptCalls scripts,
-            LatencySampler timing,
+            LoopCommandStats timing,
             Counters counters,
             Monitors monitors) {
         this.context = client.node();
@@ -158,7 +158,7 @@ public final class CommandRecorder {
         }
     }
 
-    /** See {@link LatencySampler#isDue}. */
+    /** See {@link LoopCommandStats#isDue}. */
     public boolean isDue(Spec command) {
         return timing.isDue(command);
     }

@@ -21,7 +21,7 @@ import java.util.function.IntToLongFunction;
 /**
  * Per-command call counts, errors and latencies since CONFIG RESETSTAT, for INFO and LATENCY HISTOGRAM.
  *
- * <p>Latencies are sampled, see {@link LatencySampler}. Safe for any thread.
+ * <p>Latencies are sampled, see {@link LoopCommandStats}. Safe for any thread.
  */
 public final class CommandStats {
     /**

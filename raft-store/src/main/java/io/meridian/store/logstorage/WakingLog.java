@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * <p>A replicator is not resumed on the appending thread, which holds the node's lock: the replicator may have to read
  * from the disk.
  *
- * <p>A follower's entries are written on the loop that read them if that is {@linkplain DedicatedLoops#lent lent},
- * otherwise on the log's own thread (ADR 0093).
+ * <p>A follower's entries are written on the loop that read them if that is {@linkplain DedicatedLoops#loopForSync
+ * allowed}, otherwise on the log's own thread (ADR 0093).
  */
 public final class WakingLog extends LogManagerImpl {
     private static final Logger LOG = LoggerFactory.getLogger(WakingLog.class);
@@ -105,7 +105,7 @@ public final class WakingLog extends LogManagerImpl {
     @Override
     public void appendEntries(List<LogEntry> entries, StableClosure done) {
         CallerRunsQueue<?> queue = diskQueue;
-        Executor loop = DedicatedLoops.lent();
+        Executor loop = DedicatedLoops.loopForSync();
         if (loop == null || queue == null) {
             super.appendEntries(entries, done);
         } else {

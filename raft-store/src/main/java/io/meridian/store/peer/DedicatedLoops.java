@@ -38,7 +38,7 @@ public final class DedicatedLoops implements AutoCloseable {
     private static final class LoopThread extends FastThreadLocalThread {
         private final EventLoop loop;
         // For this thread only.
-        private boolean isLent;
+        private boolean allowsSync;
 
         LoopThread(Runnable work, String name, EventLoop loop) {
             super(work, name);
@@ -61,23 +61,23 @@ public final class DedicatedLoops implements AutoCloseable {
         return Thread.currentThread() instanceof LoopThread thread ? thread.loop : null;
     }
 
-    /** Runs an action on the current dedicated loop, and lets it leave further work to the loop; see {@link #lent}. */
-    public static void lend(Runnable action) {
+    /** Runs an action on the current loop, and allows the log to sync its entries there; see {@link #loopForSync}. */
+    public static void runAllowingSync(Runnable action) {
         LoopThread thread = (LoopThread) Thread.currentThread();
-        thread.isLent = true;
+        thread.allowsSync = true;
         try {
             action.run();
         } finally {
-            thread.isLent = false;
+            thread.allowsSync = false;
         }
     }
 
     /**
-     * The current loop if the caller runs within {@link #lend}; otherwise null. Its tasks may block, and run once it
-     * has handled the messages that it has read.
+     * The current loop if the caller runs within {@link #runAllowingSync}; otherwise null. Its tasks may block, and
+     * run once it has handled the messages that it has read.
      */
-    public static @Nullable Executor lent() {
-        return Thread.currentThread() instanceof LoopThread thread && thread.isLent ? thread.loop : null;
+    public static @Nullable Executor loopForSync() {
+        return Thread.currentThread() instanceof LoopThread thread && thread.allowsSync ? thread.loop : null;
     }
 
     /** A loop for the caller's exclusive use until it is released; empty if none is left. */

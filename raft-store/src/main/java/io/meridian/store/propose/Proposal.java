@@ -90,7 +90,7 @@ public final class Proposal implements Closure {
     int commands;
     public long proposedNanos;
     /** Whether clients of another node are waiting for the entry to be applied on their node. */
-    public boolean hasForwarded;
+    boolean hasForwarded;
     /** See {@link Batcher.Log#isDiskBehind}. */
     boolean mayBeRefused;
     /** Whether the leader refuses writes for lack of disk space. */
@@ -157,5 +157,10 @@ public final class Proposal implements Closure {
         if (!status.isOk() && claim()) {
             batcher.failed(this, Outcomes.of(status), status.getErrorMsg());
         }
+    }
+
+    /** Whether the entry has a write that another node forwarded. */
+    public boolean hasForwarded() {
+        return hasForwarded;
     }
 }

@@ -54,7 +54,7 @@ public final class SnapshotFiles {
     /** The bytes written between two syncs. One sync of a whole large file would stall the log's syncs behind it. */
     private static final long SYNC_BYTES = 8L << 20;
 
-    /** A snapshot slows down for other threads only while it has written this many times its backlog. */
+    /** A snapshot is paced only while it has written this many times the log and old values since its start. */
     private static final int LEAD_FACTOR = 8;
 
     private final String group;

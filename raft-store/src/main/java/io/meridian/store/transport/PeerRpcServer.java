@@ -150,7 +150,7 @@ final class PeerRpcServer implements RpcServer {
             } else if (!DedicatedLoops.isCurrent()) {
                 executorOf(processor, message).execute(() -> process(processor, call, entries));
             } else if (stream.inlineSyncs().allows(entries)) {
-                DedicatedLoops.lend(() -> process(processor, call, entries));
+                DedicatedLoops.runAllowingSync(() -> process(processor, call, entries));
             } else {
                 process(processor, call, entries);
             }

@@ -22,11 +22,11 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 public final class SpareVoters {
-    /** Bounds both a spare voter's added lag and what a stall costs. Twice as much saved no further CPU time. */
+    /** Bounds a spare voter's extra lag, and the delay if another voter stalls. 4 ms saves no more CPU time. */
     static final long INTERVAL_NANOS = 2_000_000;
-    /** The number of entries in a row by which a stream is judged. */
+    /** The number of consecutive entries whose rate decides whether to pace. */
     static final int WINDOW_ENTRIES = 16;
-    /** Pacing pays only if it merges entries. On a slow disk it does not, and was measured to cost a tenth. */
+    /** Slower streams are not paced: no entries would be merged, and a slow disk would lose a tenth of its rate. */
     static final long WINDOW_NANOS_MAX = WINDOW_ENTRIES * INTERVAL_NANOS / 2;
 
     private final LongSupplier nanoTime;

@@ -154,8 +154,8 @@ final class WakingLogTest {
             // The log's own thread takes the entry if it is still awake.
             eventually("the loop writes", () -> {
                 CompletableFuture<Boolean> isOnLoop = new CompletableFuture<>();
-                loop.execute(() -> DedicatedLoops.lend(() -> append(stored -> isOnLoop.complete(
-                        stored.isOk() && DedicatedLoops.isCurrent() && DedicatedLoops.lent() == null))));
+                loop.execute(() -> DedicatedLoops.runAllowingSync(() -> append(stored -> isOnLoop.complete(
+                        stored.isOk() && DedicatedLoops.isCurrent() && DedicatedLoops.loopForSync() == null))));
                 return isOnLoop.join();
             });
         }

@@ -245,7 +245,7 @@ public final class ListValue implements Value {
         }
     }
 
-    /** What a list is to become after a number of its elements are removed. */
+    /** A prepared removal: the list's new chunks, and the number of elements removed. */
     static final class Removal {
         private final ListChunk[] chunks;
         private final long count;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * down to one in 64, which represents the calls before it. A slow call represents only itself. Expensive reads run on
  * their own threads, and are all timed.
  */
-public final class LatencySampler {
+public final class LoopCommandStats {
     private static final int CALLS_MAX = 64;
     private static final long LONG_NANOS = 1_000_000;
 
@@ -23,7 +23,7 @@ public final class LatencySampler {
     private final int[] untimed;
     private final int[] due;
 
-    public LatencySampler(CommandTable commands, Counters counters) {
+    public LoopCommandStats(CommandTable commands, Counters counters) {
         this.counters = counters;
         this.calls = counters.newLoopCalls();
         this.untimed = new int[commands.commands().size()];

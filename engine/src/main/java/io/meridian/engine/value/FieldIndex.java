@@ -7,12 +7,12 @@ package io.meridian.engine.value;
  * <p>A slot holds a field's tag (32 hash bits) above its position plus one, or 0 if it is free. The tag's lowest 20
  * bits choose the first slot, so an array has at most 2^20 of them.
  */
-final class Slots {
+final class FieldIndex {
     private static final int LENGTH_MIN = 16;
     private static final int TAG_SHIFT = 32;
     private static final int HOME_BITS = 20;
 
-    private Slots() {}
+    private FieldIndex() {}
 
     /** The smallest power of two that is at most three quarters full with this many fields. */
     static int lengthFor(int count) {
