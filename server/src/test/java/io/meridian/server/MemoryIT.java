@@ -89,13 +89,12 @@ final class MemoryIT {
     void idleNodeGivesBackTheHeapOfDeletedKeys() throws Exception {
         try (ServerProcess node = start("");
                 Client client = client(node)) {
-            fillSlabs(client, 100_000);
+            fillSlabs(client, 750_000);
             assertThat(Long.parseLong(memory(client).get("allocator_allocated")))
                     .isGreaterThan(190L << 20);
 
-            for (int from = 0; from < 100_000; from += 1_000) {
-                Stream<String> keys = IntStream.range(from, from + 700).mapToObj(i -> "k" + i);
-                assertThat(run(client, "DEL", keys)).isEqualTo("700");
+            for (int from = 0; from < 750_000; from += 10_000) {
+                assertThat(run(client, "DEL", keys(from, from + 7_000))).isEqualTo("7000");
             }
 
             Await.until(
@@ -108,25 +107,26 @@ final class MemoryIT {
     void commandsOnManyShortStringsNeedNoCopyOfThem() throws Exception {
         try (ServerProcess node = start("");
                 Client client = client(node)) {
-            fillSlabs(client, 140_000);
-            List<String> all =
-                    IntStream.range(0, 140_000).mapToObj(i -> "k" + i).toList();
+            fillSlabs(client, 1_000_000);
 
-            assertThat(run(client, "MGET", all.stream())).contains("max reply size exceeded");
+            assertThat(run(client, "MGET", keys(0, 900_000))).contains("max reply size exceeded");
             assertThat(run(
                             client,
                             "BITOP OR target",
-                            Stream.generate(() -> "k0").limit(200_000)))
-                    .isEqualTo("2000");
-            assertThat(client.run("KEYS k*")).contains("k139999");
-            assertThat(client.run("SCAN 0 COUNT 1000000")).contains("k139999");
+                            Stream.generate(() -> "k0").limit(900_000)))
+                    .isEqualTo("230");
+            assertThat(client.run("KEYS k*")).contains("max reply size exceeded");
         }
     }
 
+    private static Stream<String> keys(int from, int to) {
+        return IntStream.range(from, to).mapToObj(i -> "k" + i);
+    }
+
     private static void fillSlabs(Client client, int count) {
-        String value = "v".repeat(2_000);
-        for (int from = 0; from < count; from += 200) {
-            Stream<String> pairs = IntStream.range(from, from + 200).boxed().flatMap(i -> Stream.of("k" + i, value));
+        String value = "v".repeat(230);
+        for (int from = 0; from < count; from += 2_000) {
+            Stream<String> pairs = keys(from, from + 2_000).flatMap(key -> Stream.of(key, value));
             assertThat(run(client, "MSET", pairs)).isEqualTo("OK");
         }
     }

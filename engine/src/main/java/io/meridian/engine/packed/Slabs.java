@@ -35,8 +35,11 @@ public final class Slabs {
     private static final int SLAB_BYTES_MAX = 1 << (OFFSET_BITS + ALIGNMENT_BITS);
     private static final int SLABS_MAX = (1 << (Integer.SIZE - OFFSET_BITS)) - 1;
 
-    // Longer strings are few enough for the collector, and copying them for each read would cost more.
-    private static final int RECORD_BYTES_MAX = 2048;
+    /**
+     * The longest record, and so the most that reading one key copies. A reply holds its copies until it is sent, so
+     * this must stay within a small multiple of what an item of a reply costs anyway.
+     */
+    public static final int RECORD_BYTES_MAX = 256;
 
     // A new slab holds at most this fraction of its class, so that a table with many classes wastes little.
     private static final int GROWTH_DIVISOR = 8;

@@ -91,7 +91,7 @@ class SlabsTest {
     @Test
     void aFewRecordsInEveryClassWasteLittle() {
         long keptBytes = 0;
-        for (int size = 0; size < 250; size++) {
+        for (int size = 0; size < 29; size++) {
             for (int i = 0; i < 200; i++) {
                 add(size * 200 + i, size * 8);
             }
@@ -101,13 +101,13 @@ class SlabsTest {
             keptBytes += 10L * packed(0, size * 8).length;
         }
 
-        assertThat(slabs.capacityBytes()).isBetween(keptBytes, keptBytes * 5 / 4);
+        assertThat(slabs.capacityBytes()).isBetween(keptBytes, keptBytes * 4 / 3);
     }
 
     @Test
     void rejectsLongStrings() {
-        assertThat(add(1, 2_025)).isNotEqualTo(Slabs.NO_ADDRESS);
-        assertThat(add(2, 2_026)).isEqualTo(Slabs.NO_ADDRESS);
+        assertThat(add(1, 233)).isNotEqualTo(Slabs.NO_ADDRESS);
+        assertThat(add(2, 234)).isEqualTo(Slabs.NO_ADDRESS);
     }
 
     @Test

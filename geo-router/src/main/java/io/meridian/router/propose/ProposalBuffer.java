@@ -12,6 +12,7 @@ import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.notify.Effects.Name;
+import io.meridian.engine.packed.Slabs;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
@@ -46,6 +47,9 @@ public final class ProposalBuffer {
     private static final long TICK_MILLIS = 100;
     /** How long a rejection may take to arrive: a few round trips between any two regions. */
     private static final long ANSWER_NANOS = 1_000_000_000;
+
+    /** What the reads of a transaction may copy out of slabs for each byte of it, if a key takes about 16. */
+    private static final long COPIED_PER_BYTE = Slabs.RECORD_BYTES_MAX / 16;
 
     private final NodeContext context;
     private final Loop loop;
@@ -158,7 +162,7 @@ public final class ProposalBuffer {
         batch.batch.provenance(client.provenance());
         batch.batch.transaction(database, transaction, addsNothing);
         batch.reading.set(batch.sinks.size(), hasReads);
-        append(batch, client, sink, spec, size, heapBytes);
+        append(batch, client, sink, spec, size, heapBytes + (hasReads ? COPIED_PER_BYTE * size : 0));
         return batch.batch.sequence();
     }
 
@@ -169,7 +173,9 @@ public final class ProposalBuffer {
         batch.batch.read(database, number, query);
         batch.reads.add(args);
         batch.reading.set(batch.sinks.size());
-        append(batch, client, sink, spec, size, args.heapBytes());
+        // The reply holds a copy of each short string that it names. The first is covered by the limit on commands.
+        long copiedBytes = (long) Math.max(0, args.count() - 2) * Slabs.RECORD_BYTES_MAX;
+        append(batch, client, sink, spec, size, args.heapBytes() + copiedBytes);
     }
 
     /** Attaches a trace to the open batch. */
