@@ -38,8 +38,9 @@ final class Http2Wire implements ResponseWire {
     private @Nullable ChannelFuture last;
     private @Nullable Runnable waiter;
     // The bytes of unencoded replies that are charged to the connection for this stream.
-    private long bodyBytes;
     private long replyBytes;
+    // The share of the request body in the budget of the connection.
+    private long bodyBytes;
     // The part of those bytes that is held while the request is blocked.
     private long blockedBytes;
     private boolean isClosed;

@@ -83,10 +83,15 @@ public final class G1Trimmer {
         try {
             while (true) {
                 Thread.sleep(PERIOD);
-                if (policy.isDue(sample())) {
+                TrimPolicy.Sample now = sample();
+                if (policy.isDue(now)) {
+                    boolean hasGarbage = policy.hasGarbage(now);
                     Duration took = trim();
                     policy.trimmed(sample());
-                    compact();
+                    // Its pauses can make G1 expand the heap, and so call for another trim.
+                    if (hasGarbage) {
+                        compact();
+                    }
                     Thread.sleep(took.multipliedBy(REST_FACTOR));
                 }
             }

@@ -37,14 +37,19 @@ final class TrimPolicy {
     boolean isDue(Sample now) {
         leastOverheadBytes = Math.min(leastOverheadBytes, now.overheadBytes());
         peakOldBytes = Math.max(peakOldBytes, now.oldBytes());
-        long slackBytes = Math.max(SLACK_BYTES_MIN, now.oldBytes() / SLACK_DIVISOR);
-        long garbageBytes = now.overheadBytes() - leastOverheadBytes;
-        boolean hasFreedRegions = peakOldBytes - now.oldBytes() > slackBytes;
+        boolean hasFreedRegions = peakOldBytes - now.oldBytes() > slackBytes(now);
         boolean hasExpanded = now.committedBytes()
                 > Math.max(trimmedCommittedBytes, COMMITTED_FACTOR * now.oldBytes() + COMMITTED_MARGIN_BYTES);
-        return now.isCalm()
-                ? garbageBytes > slackBytes || hasFreedRegions || hasExpanded
-                : garbageBytes > BUSY_SLACK_FACTOR * slackBytes;
+        return hasGarbage(now) || (now.isCalm() && (hasFreedRegions || hasExpanded));
+    }
+
+    /** Whether the heap holds more garbage than is tolerated under its current load. */
+    boolean hasGarbage(Sample now) {
+        return now.overheadBytes() - leastOverheadBytes > (now.isCalm() ? 1 : BUSY_SLACK_FACTOR) * slackBytes(now);
+    }
+
+    private static long slackBytes(Sample now) {
+        return Math.max(SLACK_BYTES_MIN, now.oldBytes() / SLACK_DIVISOR);
     }
 
     /** Takes the heap after a trim as the new baseline. */
