@@ -103,12 +103,12 @@ class BufferBudgetTest extends RemoteLeaderFixture {
         assertThat(leaderReads).hasSize(65_536);
     }
 
-    /** They are sent to the leader together with the write. */
+    /** They are sent to the leader together with the write, and their replies hold a copy for each key. */
     @Test
-    void piggybackedReadsCountWithTheirHeapSize() {
+    void piggybackedReadsCountWithTheirHeapSizeAndTheirCopies() {
         acceptsWrites = true;
         replica.follow("home");
-        Args line = Args.of(("MGET" + " k".repeat(60_000)).split(" "));
+        Args line = Args.of(("MGET" + " k".repeat(8_000)).split(" "));
         assertThat(send("SET k v")).isTrue();
 
         int taken = 0;
