@@ -79,6 +79,11 @@ public class PlanTest {
     }
 
     @Test
+    void theHeadlineKeepsTheRowsThatEarlierReleasesSelected() {
+        assertThat(Row.named("headline")).contains(Row.GET_LINEARIZABLE, Row.SET_ALONE);
+    }
+
+    @Test
     void theHeadlineComparesWritesWithReplicatedValkeyOnly() {
         Set<FigureKey> wanted = plan(Row.named("headline"), "valkey").wanted();
 
