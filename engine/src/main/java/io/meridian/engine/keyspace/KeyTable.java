@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.packed.SlotBatch;
 import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
 
 import io.meridian.engine.Bytes;
@@ -397,18 +398,53 @@ final class KeyTable {
             return segment.tagAt(position);
         }
 
+        /** The current slot; a copy if it is in a slab. The following methods do not allocate one. */
         Object slot() {
             if (slot == null) {
-                if (position >= prefetchedEnd) {
-                    prefetch();
-                }
+                prefetch();
                 slot = segment.slotAt(position);
             }
             return slot;
         }
 
+        long version() {
+            int address = address();
+            return address == NO_ADDRESS ? Slot.version(slot()) : slabs.version(address);
+        }
+
+        long memoryBytes() {
+            int address = address();
+            return address == NO_ADDRESS
+                    ? Slot.memoryBytes(slot())
+                    : Slot.packedMemoryBytes(slabs.lengthAt(address), slabs.expiry(address));
+        }
+
+        /** Whether another table with the same hash function has the current key. */
+        boolean isKeyIn(KeyTable other) {
+            Segment theirs = other.segmentOf(tag());
+            return theirs.tagAt(theirs.probe(tag())) == tag() && theirs.find(tag(), segment.peekKeyAt(position)) >= 0;
+        }
+
+        /** Adds the current slot to a batch, where later changes do not affect it. */
+        void captureInto(SlotBatch batch) {
+            int address = address();
+            if (address == NO_ADDRESS) {
+                batch.add(Slot.frozen(slot()));
+            } else {
+                batch.addCopy(slabs, address);
+            }
+        }
+
+        private int address() {
+            prefetch();
+            return segment.addressAt(position);
+        }
+
         /** Slots are scattered over the heap, so overlap the cache misses of the next few. */
         private void prefetch() {
+            if (position < prefetchedEnd) {
+                return;
+            }
             prefetchedEnd = Math.min(segment.length(), position + KeyPrefetcher.COUNT);
             for (int next = position; next < prefetchedEnd; next++) {
                 sum += segment.touchSlot(next);

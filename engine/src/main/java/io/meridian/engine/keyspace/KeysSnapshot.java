@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.packed.SlotBatch;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public final class KeysSnapshot {
     private final List<SnapshotPart> parts;
     private final List<SleepingKeys> sleepers;
     private final long keyCount;
-    private final List<Object> taken = new ArrayList<>();
+    private final SlotBatch taken = new SlotBatch();
     private int current;
     private int takenFrom;
     // The parts before this index are released.
@@ -57,8 +57,8 @@ public final class KeysSnapshot {
      * Captures the next keys of one numbered database, about {@code byteBudget} bytes and at least one key; returns
      * false at the end.
      *
-     * <p>Needs the group's shared lock, usually for microseconds, because only references are captured. A collection's
-     * references are copied: 10 million take 40 MB and at least 13 ms.
+     * <p>Needs the group's shared lock, usually for microseconds, because only short strings are copied. A
+     * collection's references are copied: 10 million take 40 MB and at least 13 ms.
      *
      * @throws WalkCancelledException after {@link #cancel}
      */
@@ -76,7 +76,7 @@ public final class KeysSnapshot {
             if (!parts.get(current).take(byteBudget, taken)) {
                 current++;
             }
-            if (!taken.isEmpty()) {
+            if (taken.size() > 0) {
                 return true;
             }
         }
@@ -134,12 +134,12 @@ public final class KeysSnapshot {
         out.u8(parts.get(takenFrom).number);
         out.varint(parts.get(takenFrom).size);
         out.varint(taken.size());
-        for (Object slot : taken) {
-            if (slot instanceof byte[] packed) {
+        for (int i = 0; i < taken.size(); i++) {
+            if (taken.isPacked(i)) {
                 out.u8(PACKED);
-                out.bytes(packed, 0, packed.length);
+                taken.writePacked(i, out);
             } else {
-                KeyEntry entry = (KeyEntry) slot;
+                KeyEntry entry = (KeyEntry) taken.get(i);
                 out.u8(ENTRY);
                 out.bytes(entry.key, 0, entry.key.length);
                 out.i64(entry.expiry);
@@ -152,7 +152,8 @@ public final class KeysSnapshot {
     /** Adds the captured keys to a digest; needs no lock. */
     public void digestTaken(Digest.Sum sum) {
         ByteWriter part = sum.part();
-        for (Object slot : taken) {
+        for (int i = 0; i < taken.size(); i++) {
+            Object slot = taken.get(i);
             part.varint(parts.get(takenFrom).database);
             part.u8(parts.get(takenFrom).number);
             part.bytes(Slot.key(slot));
@@ -176,7 +177,8 @@ public final class KeysSnapshot {
 
     /** Visits the captured keys, except those that had expired by {@code nowMillis}; needs no lock. */
     public void visitTaken(long nowMillis, Visitor visitor) {
-        for (Object slot : taken) {
+        for (int i = 0; i < taken.size(); i++) {
+            Object slot = taken.get(i);
             if (Slot.effectiveExpiry(slot) > nowMillis) {
                 visitor.visit(parts.get(takenFrom).number, Slot.key(slot), Slot.value(slot), Slot.expiry(slot));
             }

@@ -107,13 +107,20 @@ final class Slot {
      * depend on it, so a string counts the same whether or not it is in a slab.
      */
     static long memoryBytes(Object slot) {
-        long overhead = expiry(slot) == KeyspaceView.NEVER ? POSITION_BYTES : POSITION_BYTES + EXPIRY_BYTES;
-        return slot instanceof byte[] packed
-                ? overhead + HeapBytes.array(packed.length)
-                : overhead
-                        + ENTRY_BYTES
-                        + HeapBytes.array(((KeyEntry) slot).key.length)
-                        + ((KeyEntry) slot).value.memoryBytes();
+        if (slot instanceof byte[] packed) {
+            return packedMemoryBytes(packed.length, PackedString.expiry(packed));
+        }
+        KeyEntry entry = (KeyEntry) slot;
+        return positionBytes(entry.expiry) + ENTRY_BYTES + HeapBytes.array(entry.key.length) + entry.value.memoryBytes();
+    }
+
+    /** The {@link #memoryBytes} of a packed string. */
+    static long packedMemoryBytes(int length, long expiry) {
+        return positionBytes(expiry) + HeapBytes.array(length);
+    }
+
+    private static long positionBytes(long expiry) {
+        return expiry == KeyspaceView.NEVER ? POSITION_BYTES : POSITION_BYTES + EXPIRY_BYTES;
     }
 
     /** Compares the keys of two slots as unsigned bytes. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.packed.SlotBatch;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.packed.Slabs;
 import java.util.ArrayList;
@@ -64,6 +65,10 @@ final class SnapshotPart {
         return Slot.version(slot) <= version && (saved.size() == 0 || saved.find(tag, Slot.key(slot)) == null);
     }
 
+    private boolean isUnsavedOriginal(KeyTable.Cursor live) {
+        return live.version() <= version && !live.isKeyIn(saved);
+    }
+
     /** Whether the scan has already passed a key that is about to change. */
     private boolean isTaken(int tag) {
         if (largeBytes > 0 && tag == largeTag) {
@@ -95,7 +100,7 @@ final class SnapshotPart {
      * Captures about {@code byteBudget} bytes of slots in tag order; returns false at the end. The previously captured
      * slots no longer count as retained.
      */
-    boolean take(int byteBudget, List<Object> into) {
+    boolean take(int byteBudget, SlotBatch into) {
         retain(-takenBytes);
         takenBytes = 0;
         largeBytes = 0;
@@ -124,7 +129,7 @@ final class SnapshotPart {
         KeyTable.Cursor cursor = saved.cursorFrom(next);
         long bytes = 0;
         while (cursor.advance()) {
-            bytes += Slot.memoryBytes(cursor.slot());
+            bytes += cursor.memoryBytes();
             if (bytes >= byteBudget) {
                 return Integer.toUnsignedLong(cursor.tag()) + 1;
             }
@@ -133,7 +138,7 @@ final class SnapshotPart {
     }
 
     /** Captures unchanged slots below a tag; returns the next tag. */
-    private long takeLive(int byteBudget, long limit, List<Object> into) {
+    private long takeLive(int byteBudget, long limit, SlotBatch into) {
         KeyTable.Cursor cursor = table.cursorFrom(next);
         List<Object> flushed = new ArrayList<>();
         long end = limit;
@@ -146,17 +151,16 @@ final class SnapshotPart {
                 break;
             }
             last = cursor.tag();
-            Object slot = cursor.slot();
-            long size = Slot.memoryBytes(slot);
-            if (isUnsavedOriginal(cursor.tag(), slot)) {
-                into.add(Slot.frozen(slot));
+            long size = cursor.memoryBytes();
+            if (isUnsavedOriginal(cursor)) {
+                cursor.captureInto(into);
                 if (size >= byteBudget) {
                     largeTag = last;
                     largeBytes += size;
                 }
             }
             if (keys == null) {
-                flushed.add(slot);
+                flushed.add(cursor.slot());
             }
             bytes += size;
         }
@@ -165,14 +169,14 @@ final class SnapshotPart {
     }
 
     /** Captures and releases the saved slots below a tag. */
-    private void takeSaved(long end, List<Object> into) {
+    private void takeSaved(long end, SlotBatch into) {
         List<Object> taken = new ArrayList<>();
         KeyTable.Cursor cursor = saved.cursorFrom(next);
         while (cursor.advance() && Integer.toUnsignedLong(cursor.tag()) < end) {
             taken.add(cursor.slot());
         }
         releaseSlots(taken, saved);
-        into.addAll(taken);
+        taken.forEach(into::add);
     }
 
     /** Removes captured slots from a table that only the snapshot owns. */

@@ -65,7 +65,11 @@ public final class PackedString {
     }
 
     public static long version(byte[] packed) {
-        return ((long) LONG.get(packed, 0) >>> 8) & VERSION_MASK;
+        return version(packed, 0);
+    }
+
+    static long version(byte[] array, int start) {
+        return ((long) LONG.get(array, start) >>> 8) & VERSION_MASK;
     }
 
     public static int keyStart(byte[] packed) {

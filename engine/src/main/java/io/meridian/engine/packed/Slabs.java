@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.packed;
 
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -151,6 +152,10 @@ public final class Slabs {
         return Arrays.copyOfRange(slabAt(address), start, start + lengthAt(address));
     }
 
+    void copyTo(int address, ByteWriter out) {
+        out.raw(slabAt(address), offsetOf(address) + LENGTH_BYTES, lengthAt(address));
+    }
+
     /** The key at an address; valid only until the next change. */
     public Bytes peekKey(int address) {
         return PackedString.key(slabAt(address), offsetOf(address) + LENGTH_BYTES);
@@ -171,6 +176,11 @@ public final class Slabs {
     /** The expiry of the string at an address. */
     public long expiry(int address) {
         return PackedString.expiry(slabAt(address), offsetOf(address) + LENGTH_BYTES);
+    }
+
+    /** The version of the string at an address. */
+    public long version(int address) {
+        return PackedString.version(slabAt(address), offsetOf(address) + LENGTH_BYTES);
     }
 
     /** Loads a short record into the CPU cache. */
@@ -234,7 +244,8 @@ public final class Slabs {
         System.arraycopy(packed, 0, slab, offsetOf(address) + LENGTH_BYTES, packed.length);
     }
 
-    private int lengthAt(int address) {
+    /** The length of the packed string at an address. */
+    public int lengthAt(int address) {
         return (char) LENGTH.get(slabAt(address), offsetOf(address));
     }
 

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.packed.SlotBatch;
+import io.meridian.engine.testing.Allocated;
+import io.meridian.engine.value.Value;
+import java.util.HashMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.value.StringValue;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,11 +67,54 @@ class SnapshotPartTest {
         remove("there");
         assertThat(part.savedCount()).isEqualTo(1);
 
-        List<Object> slots = new ArrayList<>();
+        SlotBatch slots = new SlotBatch();
         assertThat(part.take(1_000_000, slots)).isFalse();
-        assertThat(slots).hasSize(1);
-        assertThat(Slot.value(slots.getFirst())).isEqualTo(new StringValue(Bytes.of("v")));
+        assertThat(slots.size()).isOne();
+        assertThat(Slot.value(slots.get(0))).isEqualTo(new StringValue(Bytes.of("v")));
         snapshot.close();
+    }
+
+    /** Garbage in proportion to the dataset would cause a young collection for every 150,000 keys. */
+    @Test
+    void writesShortStringsWithoutAnObjectForEach() {
+        int count = 50_000;
+        for (int i = 0; i < count; i++) {
+            put("key" + i, "v".repeat(100));
+        }
+        KeysSnapshot snapshot = keys.beginSnapshot();
+        put("key7", "changed");
+        ByteWriter out = new ByteWriter(1 << 20);
+        int[] written = {0};
+
+        long allocated = Allocated.during(() -> {
+            while (snapshot.take(32_000)) {
+                out.clear();
+                snapshot.writeTaken(out);
+                written[0] += snapshot.takenCount();
+            }
+        });
+
+        assertThat(written[0]).isEqualTo(count);
+        assertThat(allocated).isLessThan(10L * count);
+    }
+
+    @Test
+    void capturedStringsKeepTheirValuesWhenTheSlabsChange() {
+        put("short", "old");
+        put("long", "o".repeat(1000));
+        KeysSnapshot snapshot = keys.beginSnapshot();
+        assertThat(snapshot.take(32_000)).isTrue();
+
+        put("short", "new");
+        put("long", "n".repeat(1000));
+        Map<Bytes, Value> visited = new HashMap<>();
+        snapshot.visitTaken(0, (_, key, value, _) -> visited.put(key, value));
+        snapshot.close();
+
+        assertThat(visited)
+                .containsOnly(
+                        Map.entry(Bytes.of("short"), new StringValue(Bytes.of("old"))),
+                        Map.entry(Bytes.of("long"), new StringValue(Bytes.of("o".repeat(1000)))));
     }
 
     @Test
