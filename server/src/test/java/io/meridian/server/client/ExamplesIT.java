@@ -327,6 +327,7 @@ final class ExamplesIT {
     @Tag("long")
     void anOrderIsChargedOnceAndShippedAfterItsPayment() throws Exception {
         QueueClient queue = new QueueClient(CLUSTER.get().restUrl("eu-1"), LocalCluster.token("us"), "");
+        Await.until("the group is at level 3", () -> queue.get("/v2/keys").status() == 200);
         Map<String, String> environment = new HashMap<>(environmentFor("eu-1"));
         environment.putAll(queue.environment());
         environment.put("QSTASH_TOKEN", new QueueToken("default", LocalCluster.token("us")).text());
