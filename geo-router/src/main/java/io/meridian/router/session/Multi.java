@@ -21,6 +21,7 @@ import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.RedactedArgs;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -314,8 +315,12 @@ public final class Multi {
     /** The part that the group runs: everything except local commands. */
     Transaction transaction(List<Transaction.Watch> watches) {
         if (isLookup) {
-            // A group stores no reply for a transaction whose commands were all rejected.
-            return new Transaction(List.of(), List.of(new Transaction.Refused(Errors.CROSS_REGION)), idempotent);
+            // A group stores no reply for a transaction whose commands were all rejected. It returns as many of the
+            // stored replies as the retry has commands.
+            return new Transaction(
+                    List.of(),
+                    Collections.nCopies(queue.size(), new Transaction.Refused(Errors.CROSS_REGION)),
+                    idempotent);
         }
         List<Transaction.Step> commands = new ArrayList<>();
         for (Queued queued : queue) {
@@ -348,7 +353,7 @@ public final class Multi {
      * CLIENT LIST does, the next one waits for its reply.
      */
     Response merge(Reply fromGroup, LocalRunner session) {
-        if (isLookup && fromGroup.equals(new Reply.Array(List.of(Errors.CROSS_REGION)))) {
+        if (isLookup && fromGroup.equals(new Reply.Array(Collections.nCopies(queue.size(), Errors.CROSS_REGION)))) {
             return Errors.execAborted(Errors.CROSS_REGION.line());
         }
         return fromGroup instanceof Reply.Array array

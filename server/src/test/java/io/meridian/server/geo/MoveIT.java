@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
@@ -165,13 +166,16 @@ final class MoveIT {
     }
 
     @Test
-    @Tag("long")
     void repeatedRequestGetsItsFirstResponseAfterItsKeysMove() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         ClusterPlan.oneRegion(1).withGroups(2).with(LONG_TIMEOUT), folder);
                 Operator operator = new Operator(cluster);
                 Client client = cluster.client("us-1");
                 Rest rest = Rest.open(cluster.restUrl("us-1") + "/multi-exec", LocalCluster.token("us"))) {
+            Await.until(
+                    "the groups are at the latest feature level",
+                    () -> cluster.node("us-1").store().replicas().stream()
+                            .allMatch(replica -> replica.featureLevel() >= FeatureLevels.LEVEL_3));
             String request = "[[\"INCR\", \"p:a\"], [\"INCR\", \"q:b\"]]";
             Map<String, String> key = Map.of("Idempotency-Key", "first");
             Rest.Response first = rest.send(request, key);
