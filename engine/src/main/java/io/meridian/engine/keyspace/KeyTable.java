@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
-import io.meridian.engine.packed.SlotBatch;
 import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.packed.Slabs;
+import io.meridian.engine.packed.SlotBatch;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
-import io.meridian.engine.packed.SlotBatch;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.packed.SlotBatch;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.List;

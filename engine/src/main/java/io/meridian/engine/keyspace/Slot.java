@@ -111,7 +111,10 @@ final class Slot {
             return packedMemoryBytes(packed.length, PackedString.expiry(packed));
         }
         KeyEntry entry = (KeyEntry) slot;
-        return positionBytes(entry.expiry) + ENTRY_BYTES + HeapBytes.array(entry.key.length) + entry.value.memoryBytes();
+        return positionBytes(entry.expiry)
+                + ENTRY_BYTES
+                + HeapBytes.array(entry.key.length)
+                + entry.value.memoryBytes();
     }
 
     /** The {@link #memoryBytes} of a packed string. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
-import io.meridian.engine.packed.SlotBatch;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.packed.Slabs;
+import io.meridian.engine.packed.SlotBatch;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
-import io.meridian.engine.ByteWriter;
-import io.meridian.engine.packed.SlotBatch;
-import io.meridian.engine.testing.Allocated;
-import io.meridian.engine.value.Value;
-import java.util.HashMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.packed.SlotBatch;
+import io.meridian.engine.testing.Allocated;
 import io.meridian.engine.value.StringValue;
+import io.meridian.engine.value.Value;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
