@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -263,6 +264,21 @@ final class CheckedRecovery {
             }
             return work.on(recovered);
         }
+    }
+
+    /**
+     * The databases whose keys a recovered group has given to a group that is restored with them, each with its
+     * ownership. Rolling back such a switch would let both groups serve the keys.
+     */
+    Map<Integer, KeyOwnership> completedSwitches(Recovery.Recovered recovered) throws IOException {
+        Map<Integer, KeyOwnership> switched = new TreeMap<>();
+        for (Map.Entry<Integer, KeyOwnership> own :
+                recovered.state().ownerships().entrySet()) {
+            if (selection.isOfAllGroups() && moved.isTakenOver(own.getKey(), own.getValue())) {
+                switched.put(own.getKey(), own.getValue());
+            }
+        }
+        return switched;
     }
 
     private Set<String> savedRegions() {

@@ -165,6 +165,16 @@ final class MovedDatabases {
         }
     }
 
+    /** Whether a group has released keys, and the backup of their new group shows that it has taken them over. */
+    boolean isTakenOver(int database, KeyOwnership source) throws IOException {
+        String receiver = source.next().receiverSince(source.layout()).orElse(null);
+        if (receiver == null || !saved.contains(receiver)) {
+            return false;
+        }
+        KeyOwnership target = of(receiver).residences().get(database);
+        return target != null && target.layout().generation() >= source.next().generation();
+    }
+
     private Layout newest(Subject database, Layout known) throws IOException {
         // The fences name every group that took part in a move; a group that was removed since may have no backup.
         for (Layout.Fence fence : known.fences()) {

@@ -157,7 +157,7 @@ final class RegionRestore {
             throws IOException, StoreException {
         GroupRows.Row row = GroupRows.Row.of(recovered);
         if (replicaOf(group).exists()) {
-            pausedQueues.put(group, recovered.prepareRestore());
+            pausedQueues.put(group, recovered.prepareRestore(recovery.completedSwitches(recovered)));
             replicaOf(group).requireSame(recovered.state());
             rows.put(group, row);
         }
@@ -223,7 +223,7 @@ final class RegionRestore {
         recovery.addMovedSegments(recovered);
         recovery.progressOf(group).report("writing the state", 0, 0);
         GroupRows.Row row = GroupRows.Row.of(recovered);
-        pausedQueues.put(group, recovered.prepareRestore());
+        pausedQueues.put(group, recovered.prepareRestore(recovery.completedSwitches(recovered)));
         recovered.sleepers().sleepAgain(recovered.state());
         RestoredReplica.Written written = replicaOf(group).write(recovered.state(), recovered.sleepers());
         recovered.segments().writeTo(written.segments(), recovered.state(), recovery.progressOf(group));

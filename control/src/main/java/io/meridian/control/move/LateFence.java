@@ -47,15 +47,16 @@ final class LateFence {
                 .or(() -> before.next().assignsMoreTo(before.group(), effective)
                         ? markFor(group.entry(), effective, moves)
                         : Optional.empty());
-        group.leaveAgain(mark.map(effective::with).orElseGet(() -> withoutMark(effective, before.group())));
+        group.leaveAgain(mark.map(effective::with).orElseGet(() -> effective.withoutFenceOf(before.group())));
     }
 
     /** Removes the mark of a group that was just queried. Throws {@link MoveException}. */
     static void clearMark(GroupSteps group) throws InterruptedException {
-        group.leaveAgain(withoutMark(group.ownership().next(), group.ownership().group()));
+        group.leaveAgain(
+                group.ownership().next().withoutFenceOf(group.ownership().group()));
     }
 
-    /** Empty after a restore: a node accepts no clients before it follows the newest layout. */
+    /** Empty after a restore, whose log cannot be compared with the original fence. */
     private static Optional<Layout.Fence> markFor(Layout.Fence now, Layout effective, MoveCoordinator moves) {
         Optional<Layout.Fence> original = effective.fences().stream()
                 .filter(fence -> fence.group().equals(now.group()))
@@ -66,15 +67,5 @@ final class LateFence {
         long index =
                 original.map(moves::lastKeptUpTo).orElse(OptionalLong.empty()).orElse(UNKNOWN);
         return Optional.of(new Layout.Fence(now.group(), now.incarnation(), index, now.epoch()));
-    }
-
-    private static Layout withoutMark(Layout layout, String group) {
-        return new Layout(
-                layout.generation(),
-                layout.main(),
-                layout.prefixes(),
-                layout.fences().stream()
-                        .filter(fence -> !fence.group().equals(group))
-                        .toList());
     }
 }

@@ -104,12 +104,19 @@ public final class GroupState {
 
     /**
      * Turns a state restored from a backup into the start of a new group, by dropping everything but the old group's
-     * data. The next genesis entry assigns the new incarnation.
+     * data. The next genesis entry assigns the new incarnation. Calling it again changes nothing.
      */
     public void resetForRestore() {
         keys.auxiliary().metadata(MetadataDocument.NONE);
-        keys.auxiliary().ownerships().rollBackMoves();
+        if (incarnation != 0) {
+            keys.auxiliary().ownerships().rollBackMoves();
+        }
         incarnation = 0;
+    }
+
+    /** After {@link #resetForRestore}: see {@link io.meridian.engine.placement.KeyOwnerships#keepSwitch}. */
+    public void keepSwitchAfterRestore(int database, KeyOwnership left) {
+        keys.auxiliary().ownerships().keepSwitch(database, left);
     }
 
     /**

@@ -119,6 +119,18 @@ public final class KeyOwnerships {
         });
     }
 
+    /**
+     * Undoes {@link #rollBackMoves} for a switch that the other group has completed.
+     *
+     * @param left the ownership before the rollback
+     */
+    public void keepSwitch(int database, KeyOwnership left) {
+        // The group's own fence refers to the log from before the restore.
+        put(
+                database,
+                left.at(KeyOwnership.Stage.LEFT, left.layout(), left.next().withoutFenceOf(left.group())));
+    }
+
     /** Captures the current state, and returns an action that writes {@code ownership count:varint chunk:bytes*}. */
     public Consumer<ByteWriter> frozen(int database) {
         KeyOwnership ownership = Objects.requireNonNull(all.get(database));

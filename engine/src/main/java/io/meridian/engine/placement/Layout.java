@@ -137,6 +137,15 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
         return new Layout(generation, main, prefixes, all.subList(Math.max(0, all.size() - FENCES_MAX), all.size()));
     }
 
+    /** A copy without a group's fence. */
+    public Layout withoutFenceOf(String group) {
+        return new Layout(
+                generation,
+                main,
+                prefixes,
+                fences.stream().filter(fence -> !fence.group.equals(group)).toList());
+    }
+
     /** Whether this layout wins over another: by generation, then by the epochs of their fences. */
     public boolean supersedes(Layout other) {
         return generation == other.generation ? lastEpoch() > other.lastEpoch() : generation > other.generation;

@@ -331,6 +331,21 @@ class MoveTest {
     }
 
     @Test
+    void aRestoreCanKeepASwitchThatTheOtherGroupHasCompleted() {
+        us.run("SET a 1");
+        copy(begin(MOVED));
+        KeyOwnership left = us.step(Step.LEAVE, MOVED);
+
+        us.state.resetForRestore();
+        us.state.keepSwitchAfterRestore(0, left);
+        us.state.resetForRestore();
+
+        assertThat(us.run("SET a 2")).isInstanceOf(Reply.Failure.class);
+        assertThat(us.state.ownerships().values()).noneMatch(KeyOwnership::servesAny);
+        assertThat(us.state.size()).as("it keeps the old keys").isOne();
+    }
+
+    @Test
     void anExportHasEachKeyOnceOrFails() {
         us.run("MSET eu:1 1 us:1 1");
         OutboundKeys outbound = begin(PLACED);

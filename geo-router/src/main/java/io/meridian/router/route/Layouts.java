@@ -51,6 +51,8 @@ public final class Layouts {
     private final Map<Integer, DatabaseLayout> active = new ConcurrentHashMap<>();
     // The key ownership that the last tick adopted from each route. Guarded by the monitor.
     private Map<GroupRoute, Map<Integer, KeyOwnership>> adopted = Map.of();
+    // The routes that may have had no state when their ownership was last read. Modified under the monitor.
+    private volatile List<GroupRoute> loading = List.of();
 
     /** The layout state of one active database. */
     public static final class DatabaseLayout {
@@ -128,11 +130,19 @@ public final class Layouts {
 
     /** Makes a database active, or keeps it so for another minute. It need not be in the catalog any more. */
     public DatabaseLayout activate(Database database) {
+        // After a restore, only such a group may know of a move. A new client must not get ahead of the next tick.
+        for (GroupRoute route : loading) {
+            if (route.view().hasState()) {
+                adoptOwnerships();
+                break;
+            }
+        }
         DatabaseLayout state = active.get(database.id());
         return state != null && state.markUsed() && state.now != null ? state : add(database);
     }
 
     private synchronized DatabaseLayout add(Database database) {
+        loading = List.copyOf(routeTable.all());
         // A restore under another region name changes a database's first group, which never had a route here.
         active.computeIfPresent(
                 database.id(),
@@ -234,6 +244,7 @@ public final class Layouts {
     /** Adopts the layouts of a topology, and the routes that it has added or replaced. */
     public synchronized void adopt(Topology topology) {
         adopted = Map.of();
+        loading = List.copyOf(routeTable.all());
         active.values().forEach(state -> adopt(state, topology.layoutOf(state.database)));
     }
 
@@ -266,7 +277,10 @@ public final class Layouts {
 
     // A view returns the same map until the ownership changes.
     @SuppressWarnings("ReferenceEquality")
-    private void adoptOwnerships() {
+    private synchronized void adoptOwnerships() {
+        List<GroupRoute> withoutState = routeTable.all().stream()
+                .filter(route -> !route.view().hasState())
+                .toList();
         Map<GroupRoute, Map<Integer, KeyOwnership>> seen = new HashMap<>();
         for (GroupRoute route : routeTable.all()) {
             if (!isInEpoch(route, context.topology())) {
@@ -284,6 +298,7 @@ public final class Layouts {
             }
         }
         adopted = seen;
+        loading = withoutState;
     }
 
     private void releaseIfUnused(DatabaseLayout state) {

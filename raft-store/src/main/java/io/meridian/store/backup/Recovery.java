@@ -9,6 +9,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.QueueCommands;
+import io.meridian.engine.placement.KeyOwnership;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,9 +67,10 @@ public final class Recovery {
         /**
          * Resets the state for its new group, and pauses the queues in it. Sleeping databases that have one wake.
          *
+         * @param switched the ownerships of the databases whose keys another restored group has taken over
          * @return how many queues it has paused
          */
-        public int prepareRestore() throws IOException {
+        public int prepareRestore(Map<Integer, KeyOwnership> switched) throws IOException {
             // First, because it decides which group has the queue of a database that was moving.
             state.resetForRestore();
             List<Integer> withQueue = new ArrayList<>();
@@ -86,6 +88,8 @@ public final class Recovery {
             } catch (UncheckedIOException failed) {
                 throw failed.getCause();
             }
+            // Last, so that the queue is paused here too if the other group is not restored and the keys fall back.
+            switched.forEach(state::keepSwitchAfterRestore);
             return paused;
         }
 

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Database;
+import io.meridian.router.testing.RemoteLeaderFixture;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** After a restore the topology knows of no moves, and each replica reveals its own once it has loaded. */
+class RestoredLayoutTest extends RemoteLeaderFixture {
+    @Test
+    void aNewClientUsesTheLayoutOfAReplicaThatHasLoadedSinceTheLastTick() {
+        Database database = router.catalog().find(0).orElseThrow();
+        replica.serve(false);
+        var _ = router.layouts().activate(database);
+        router.layouts().tick();
+
+        Layout moved = new Layout(2, "us/0", List.of(), List.of());
+        replica.setOwnership(KeyOwnership.initial("us/0", moved));
+        replica.serve(true);
+
+        assertThat(router.layouts().activate(database).now().layout()).isEqualTo(moved);
+    }
+}
