@@ -27,8 +27,8 @@ public final class G1Trimmer {
     private static final String TRIMMED_FREE_PERCENT = "3";
     private static final Duration PERIOD = Duration.ofSeconds(3);
 
-    // G1 expands a small heap once pauses take this share of the time.
-    private static final int CALM_PAUSE_PERCENT = 1;
+    // Steady writes take about 1 %. Above this share of the time, G1 would expand a heap of a few hundred MiB again.
+    private static final int CALM_PAUSE_PERCENT = 3;
 
     // Marking takes seconds if the heap holds millions of objects. Resting bounds its share of a core.
     private static final int REST_FACTOR = 20;

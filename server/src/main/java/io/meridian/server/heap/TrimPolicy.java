@@ -10,7 +10,7 @@ final class TrimPolicy {
 
     // After a marking cycle, G1 itself keeps up to 1.8 times the used heap, which includes the young generation.
     private static final int COMMITTED_FACTOR = 2;
-    private static final long COMMITTED_MARGIN_BYTES = 256L << 20;
+    private static final long COMMITTED_MARGIN_BYTES = 64L << 20;
 
     // Since the last trim.
     private long leastOverheadBytes;

@@ -51,6 +51,14 @@ class TrimPolicyTest {
     }
 
     @Test
+    void undoesTheExpansionOfASmallHeapButNotG1sOwnReserve() {
+        TrimPolicy small = new TrimPolicy(calm(170, 200, 150));
+
+        assertThat(small.isDue(calm(170, 360, 150))).isFalse();
+        assertThat(small.isDue(calm(170, 560, 150))).isTrue();
+    }
+
+    @Test
     void doesNotRetryAHeapThatItsMinimumSizeKeepsLarge() {
         policy.trimmed(calm(1_020, 6_000, 1_000));
 
