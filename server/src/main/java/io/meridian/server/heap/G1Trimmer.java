@@ -27,9 +27,6 @@ public final class G1Trimmer {
     private static final String TRIMMED_FREE_PERCENT = "3";
     private static final Duration PERIOD = Duration.ofSeconds(3);
 
-    // Steady writes take about 1 %. Above this share of the time, G1 would expand a heap of a few hundred MiB again.
-    private static final int CALM_PAUSE_PERCENT = 3;
-
     // Marking takes seconds if the heap holds millions of objects. Resting bounds its share of a core.
     private static final int REST_FACTOR = 20;
 
@@ -153,11 +150,13 @@ public final class G1Trimmer {
         long paused = collectors.stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime)
                 .sum();
-        boolean isCalm = (paused - pausedMillis) * 100
-                < Duration.ofNanos(nowNanos - sampledNanos).toMillis() * CALM_PAUSE_PERCENT;
+        Runtime heap = Runtime.getRuntime();
+        boolean isCalm = TrimPolicy.isCalm(
+                (paused - pausedMillis) * 1e6 / (nowNanos - sampledNanos),
+                (double) (heap.totalMemory() - heap.freeMemory()) / heap.maxMemory());
         pausedMillis = paused;
         sampledNanos = nowNanos;
         return new TrimPolicy.Sample(
-                oldGeneration.getUsage().getUsed(), Runtime.getRuntime().totalMemory(), dataBytes.getAsLong(), isCalm);
+                oldGeneration.getUsage().getUsed(), heap.totalMemory(), dataBytes.getAsLong(), isCalm);
     }
 }

@@ -12,6 +12,11 @@ final class TrimPolicy {
     private static final int COMMITTED_FACTOR = 2;
     private static final long COMMITTED_MARGIN_BYTES = 64L << 20;
 
+    // The launcher's flags make G1 expand the heap once the share of time in pauses exceeds the heap's share of its
+    // maximum, or this floor. Steady writes take about as much as the floor.
+    private static final double CALM_PAUSE_SHARE_MIN = 0.01;
+    private static final double CALM_PAUSE_SHARE_MAX = 0.03;
+
     // Since the last trim.
     private long leastOverheadBytes;
     private long peakOldBytes;
@@ -32,6 +37,16 @@ final class TrimPolicy {
 
     TrimPolicy(Sample first) {
         trimmed(first);
+    }
+
+    /**
+     * Whether G1 would leave a trimmed heap at its size.
+     *
+     * @param pauseShare the share of recent time in collection pauses
+     * @param usedShare the used heap as a share of the maximum heap
+     */
+    static boolean isCalm(double pauseShare, double usedShare) {
+        return pauseShare < Math.clamp(usedShare, CALM_PAUSE_SHARE_MIN, CALM_PAUSE_SHARE_MAX);
     }
 
     boolean isDue(Sample now) {

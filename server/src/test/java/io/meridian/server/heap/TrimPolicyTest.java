@@ -59,6 +59,14 @@ class TrimPolicyTest {
     }
 
     @Test
+    void steadyWritesAreCalmUnlessG1WouldExpandTheHeapAgain() {
+        assertThat(TrimPolicy.isCalm(0.02, 0.25)).isTrue();
+        assertThat(TrimPolicy.isCalm(0.02, 0.005)).isFalse();
+        assertThat(TrimPolicy.isCalm(0, 0.005)).isTrue();
+        assertThat(TrimPolicy.isCalm(0.1, 0.25)).isFalse();
+    }
+
+    @Test
     void doesNotRetryAHeapThatItsMinimumSizeKeepsLarge() {
         policy.trimmed(calm(1_020, 6_000, 1_000));
 
