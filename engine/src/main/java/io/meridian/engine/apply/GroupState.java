@@ -108,6 +108,7 @@ public final class GroupState {
      */
     public void resetForRestore() {
         keys.auxiliary().metadata(MetadataDocument.NONE);
+        // A second call must not roll back a switch that was kept after the first.
         if (incarnation != 0) {
             keys.auxiliary().ownerships().rollBackMoves();
         }

@@ -82,7 +82,10 @@ public final class Recovery {
             int paused = 0;
             try {
                 for (int database : withQueue) {
-                    paused += state.changeRestored(database, QueueCommands::pauseRestored) ? 1 : 0;
+                    boolean isPaused = state.changeRestored(database, QueueCommands::pauseRestored);
+                    KeyOwnership left = switched.get(database);
+                    // The new group counts a queue that has moved.
+                    paused += isPaused && (left == null || left.isMain()) ? 1 : 0;
                     sleepers.afterEntry(state);
                 }
             } catch (UncheckedIOException failed) {

@@ -116,7 +116,8 @@ public final class Bootstrap implements JoinClient.Listener {
         }
         Optional<String> difference = mismatches.values().stream().sorted().findFirst();
         if (difference.isPresent()) {
-            return Optional.of(difference.get() + ": restore the same index on all nodes of the region");
+            return Optional.of(difference.get()
+                    + ": restore the same index on all nodes of the region, with the same options and version");
         }
         Set<String> missing = new TreeSet<>(state.get().others());
         missing.removeAll(state.get().met());
