@@ -398,7 +398,7 @@ final class KeyTable {
             return segment.tagAt(position);
         }
 
-        /** The current slot; a copy if it is in a slab. The following methods do not allocate one. */
+        /** The current slot; a copy if it is in a slab. */
         Object slot() {
             if (slot == null) {
                 prefetch();
@@ -407,11 +407,13 @@ final class KeyTable {
             return slot;
         }
 
+        /** The version of {@link #slot}, without a copy. */
         long version() {
             int address = address();
             return address == NO_ADDRESS ? Slot.version(slot()) : slabs.version(address);
         }
 
+        /** The size of {@link #slot}, without a copy. */
         long memoryBytes() {
             int address = address();
             return address == NO_ADDRESS
@@ -422,6 +424,7 @@ final class KeyTable {
         /** Whether another table with the same hash function has the current key. */
         boolean isKeyIn(KeyTable other) {
             Segment theirs = other.segmentOf(tag());
+            // Comparing the tag first usually avoids allocating a view of the key.
             return theirs.tagAt(theirs.probe(tag())) == tag() && theirs.find(tag(), segment.peekKeyAt(position)) >= 0;
         }
 

@@ -65,6 +65,7 @@ final class SnapshotPart {
         return Slot.version(slot) <= version && (saved.size() == 0 || saved.find(tag, Slot.key(slot)) == null);
     }
 
+    /** Like {@link #isUnsavedOriginal(int, Object)}, without a copy of the slot. */
     private boolean isUnsavedOriginal(KeyTable.Cursor live) {
         return live.version() <= version && !live.isKeyIn(saved);
     }

@@ -52,7 +52,7 @@ public final class Layouts {
     // The key ownership that the last tick adopted from each route. Guarded by the monitor.
     private Map<GroupRoute, Map<Integer, KeyOwnership>> adopted = Map.of();
     // The routes that may have had no state when their ownership was last read. Modified under the monitor.
-    private volatile List<GroupRoute> loading = List.of();
+    private volatile List<GroupRoute> unreadRoutes = List.of();
 
     /** The layout state of one active database. */
     public static final class DatabaseLayout {
@@ -130,8 +130,8 @@ public final class Layouts {
 
     /** Makes a database active, or keeps it so for another minute. It need not be in the catalog any more. */
     public DatabaseLayout activate(Database database) {
-        // After a restore, only such a group may know of a move. A new client must not get ahead of the next tick.
-        for (GroupRoute route : loading) {
+        // After a restore only the replicas know of moves, so read one that has loaded since the last tick.
+        for (GroupRoute route : unreadRoutes) {
             if (route.view().hasState()) {
                 adoptOwnerships();
                 break;
@@ -142,7 +142,8 @@ public final class Layouts {
     }
 
     private synchronized DatabaseLayout add(Database database) {
-        loading = List.copyOf(routeTable.all());
+        // Any of them may load just after the layout is derived below.
+        unreadRoutes = List.copyOf(routeTable.all());
         // A restore under another region name changes a database's first group, which never had a route here.
         active.computeIfPresent(
                 database.id(),
@@ -244,7 +245,7 @@ public final class Layouts {
     /** Adopts the layouts of a topology, and the routes that it has added or replaced. */
     public synchronized void adopt(Topology topology) {
         adopted = Map.of();
-        loading = List.copyOf(routeTable.all());
+        unreadRoutes = List.copyOf(routeTable.all());
         active.values().forEach(state -> adopt(state, topology.layoutOf(state.database)));
     }
 
@@ -298,7 +299,7 @@ public final class Layouts {
             }
         }
         adopted = seen;
-        loading = withoutState;
+        unreadRoutes = withoutState;
     }
 
     private void releaseIfUnused(DatabaseLayout state) {

@@ -315,8 +315,8 @@ public final class Multi {
     /** The part that the group runs: everything except local commands. */
     Transaction transaction(List<Transaction.Watch> watches) {
         if (isLookup) {
-            // A group stores no reply for a transaction whose commands were all rejected. It returns as many of the
-            // stored replies as the retry has commands.
+            // A group stores no reply for a transaction whose commands were all rejected.
+            // One placeholder per command, because the group cuts the stored reply to the length of the retry.
             return new Transaction(
                     List.of(),
                     Collections.nCopies(queue.size(), new Transaction.Refused(Errors.CROSS_REGION)),

@@ -12,9 +12,10 @@ final class TrimPolicy {
     private static final int COMMITTED_FACTOR = 2;
     private static final long COMMITTED_MARGIN_BYTES = 64L << 20;
 
-    // The launcher's flags make G1 expand the heap once the share of time in pauses exceeds the heap's share of its
-    // maximum, or this floor. Steady writes take about as much as the floor.
+    // G1 expands the heap when pauses take a larger share of the time than the heap takes of its maximum size, but
+    // never below this share.
     private static final double CALM_PAUSE_SHARE_MIN = 0.01;
+    // Steady writes stay below this, and a bulk load does not.
     private static final double CALM_PAUSE_SHARE_MAX = 0.03;
 
     // Since the last trim.
