@@ -43,6 +43,7 @@ public final class AutomaticChanges {
         start(key, (edit, reports) -> {
             Topology now = reports.topology();
             Layout from = layouts.newestRouted(database, now);
+            reports.requireNoRestoredGroupWith(database.id());
             requireUnchanged(source, from, reports);
             Group group = now.findGroup(target)
                     .filter(found -> found.admits(uuid) && !found.isStarting())
@@ -61,6 +62,7 @@ public final class AutomaticChanges {
     /** Starts changing the home and the regions of a database's dedicated group. No key is moved. */
     public void place(Database database, Group group, GroupSpec spec) throws RefusedException {
         start(ChangeKind.PLACE_GROUP.of(database.name(), spec.home(), spec.regions()), (edit, reports) -> {
+            reports.requireNoRestoredGroupWith(database.id());
             requireUnchanged(group, layouts.newestRouted(database, reports.topology()), reports);
             if (!group.home().equals(spec.home())) {
                 edit.moveHome(group.id(), spec.home(), reports::mayVote);

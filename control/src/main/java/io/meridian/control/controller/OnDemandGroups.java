@@ -215,22 +215,6 @@ public final class OnDemandGroups {
         }
     }
 
-    /**
-     * Whether a topology may not show yet where a database is: a region has restored a group that the database had
-     * moved into, and that group has not been added. Another move would then create a rival layout.
-     */
-    public boolean mayLackRestoredGroupOf(int database, RegionId home, Topology now) throws InterruptedException {
-        ReplicaReports reports = loader.collectReports(
-                now.nodesOf(home).stream().map(NodeAddress::id).toList(), QUICK_RESPONSE);
-        return reports.topology().version() != now.version()
-                || reports.restored().values().stream()
-                        .flatMap(List::stream)
-                        .filter(group ->
-                                now.findGroup(GroupId.parse(group.getId())).isEmpty())
-                        .flatMap(group -> group.getLayoutsList().stream())
-                        .anyMatch(layout -> layout.getDatabase() == database);
-    }
-
     private static boolean hasMajority(List<NodeId> candidates, ReplicaReports reports) {
         return candidates.stream().filter(reports::mayVote).count()
                 > Math.min(VoteBalancer.DEFAULT_VOTERS, candidates.size()) / 2;

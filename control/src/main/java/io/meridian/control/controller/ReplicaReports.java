@@ -42,6 +42,21 @@ record ReplicaReports(
                 .collect(Collectors.toSet());
     }
 
+    /**
+     * Refuses to relocate a database that has moved into a restored group which the cluster has yet to add. A second
+     * move from its old group would create a rival layout.
+     */
+    void requireNoRestoredGroupWith(int database) throws RefusedException {
+        for (RestoredGroup group :
+                restored.values().stream().flatMap(List::stream).toList()) {
+            if (topology.findGroup(GroupId.parse(group.getId())).isEmpty()
+                    && group.getLayoutsList().stream().anyMatch(layout -> layout.getDatabase() == database)) {
+                throw new RefusedException(
+                        "it has moved to the restored group " + group.getId() + ", which has yet to start");
+            }
+        }
+    }
+
     boolean responds(NodeId node) {
         return reports.containsKey(node);
     }

@@ -161,9 +161,6 @@ final class Relocations {
             // Otherwise the change has succeeded, and its owner has asked for another since.
             AutomaticChanges.failureOfLast(now).ifPresent(failure -> postpone(record.getId(), AFTER_FAILURE, failure));
         } else if (System.nanoTime() - busyNanos >= PAUSE_NANOS) {
-            if (groups.mayLackRestoredGroupOf(record.getId(), wanted.home(), now)) {
-                throw new RefusedException("the topology is changing, or a restored group has yet to start");
-            }
             if (Locations.keepsItsGroup(wanted, group)) {
                 changes.place(database, group, wanted);
             } else {
