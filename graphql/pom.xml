@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.meridian</groupId>
     <artifactId>meridian</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>meridian-graphql</artifactId>
   <name>Meridian GraphQL</name>

@@ -22,11 +22,15 @@ public record FeatureLevels(List<String> versions) {
     /** The level of version 0.3.0, which creates and deletes databases at run time. */
     public static final int LEVEL_3 = 3;
 
+    /** The level of version 0.4.0. */
+    public static final int LEVEL_4 = 4;
+
     /** One line per level; a line never changes after its release. */
     public static final FeatureLevels KNOWN = new FeatureLevels(List.of( //
             "0.1.0", //
             "0.2.0", //
-            "0.3.0"));
+            "0.3.0", //
+            "0.4.0"));
 
     public FeatureLevels {
         versions = List.copyOf(versions);

@@ -141,8 +141,8 @@ final class AdministrationIT {
         Await.until(
                 "us-2 may be restarted",
                 () -> admin("monitor", "upgrade", "--may-restart", "us-2").status() == 0);
-        assertThat(admin("monitor", "upgrade").text()).contains("us-3  " + Version.text(), "at feature level 3: us/0");
-        assertThat(admin("monitor", "upgrade", "--groups").text()).containsPattern("us/0 +3 +0.3.0");
+        assertThat(admin("monitor", "upgrade").text()).contains("us-3  " + Version.text(), "at feature level 4: us/0");
+        assertThat(admin("monitor", "upgrade", "--groups").text()).containsPattern("us/0 +4 +0.4.0");
     }
 
     @Test
