@@ -51,11 +51,16 @@ public final class RecordTypes {
 
     /** Throws CorruptBytesException for an unknown name or malformed content. */
     public Object decode(String name, Bytes content) {
+        return Codec.ofType(named(name)).decode(content);
+    }
+
+    /** Throws NewerVersionException for an unknown name. */
+    public Class<?> named(String name) {
         Class<?> type = byName.get(name);
         if (type == null) {
             throw NewerVersionException.unknown("the " + kind + " " + name);
         }
-        return Codec.ofType(type).decode(content);
+        return type;
     }
 
     public static Type resultTypeOf(Class<?> operation) {

@@ -13,6 +13,7 @@ import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.notify.KeyEvent;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One Redis command: its spec, and a parser that validates arguments before routing or proposing. Immutable.
@@ -69,6 +70,16 @@ public abstract sealed class Command {
     /** A copy that accepts no options below this feature level: there its minimum arity is exact. */
     public final Command fixedBelow(int level) {
         return with(spec.fixedBelow(level));
+    }
+
+    /** A copy that declares what a replay of lost writes does with it. */
+    public final Command onReplay(Replay how) {
+        return onReplay(_ -> how);
+    }
+
+    /** The same for a command that carries different operations. */
+    public final Command onReplay(Function<Args, Replay> how) {
+        return with(spec.onReplay(how));
     }
 
     /** A copy with another spec. */

@@ -9,7 +9,9 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The static properties of a command: one row of the command table. */
 public final class Spec {
@@ -35,6 +37,7 @@ public final class Spec {
     private final boolean subcommand;
     private final int groupLevel;
     private final int fixedBelow;
+    private final @Nullable Function<Args, Replay> replay;
     private final int id;
     private final boolean container;
 
@@ -64,6 +67,7 @@ public final class Spec {
         this.subcommand = name.indexOf('|') >= 0;
         this.groupLevel = FeatureLevels.BASE;
         this.fixedBelow = FeatureLevels.BASE;
+        this.replay = null;
         this.id = -1;
         this.container = false;
     }
@@ -75,6 +79,7 @@ public final class Spec {
             RequestPolicy requestPolicy,
             int groupLevel,
             int fixedBelow,
+            @Nullable Function<Args, Replay> replay,
             int id,
             boolean container) {
         this.name = row.name;
@@ -91,12 +96,13 @@ public final class Spec {
         this.subcommand = row.subcommand;
         this.groupLevel = groupLevel;
         this.fixedBelow = fixedBelow;
+        this.replay = replay;
         this.id = id;
         this.container = container;
     }
 
     Spec categories(List<AclCategory> stated) {
-        return new Spec(this, stated, event, requestPolicy, groupLevel, fixedBelow, id, container);
+        return new Spec(this, stated, event, requestPolicy, groupLevel, fixedBelow, replay, id, container);
     }
 
     /** The ACL categories that replace the family's; usually empty. */
@@ -105,25 +111,37 @@ public final class Spec {
     }
 
     Spec withEvent(KeyEvent other) {
-        return new Spec(this, explicitCategories, other, requestPolicy, groupLevel, fixedBelow, id, container);
+        return new Spec(this, explicitCategories, other, requestPolicy, groupLevel, fixedBelow, replay, id, container);
     }
 
     Spec requestPolicy(RequestPolicy how) {
-        return new Spec(this, explicitCategories, event, how, groupLevel, fixedBelow, id, container);
+        return new Spec(this, explicitCategories, event, how, groupLevel, fixedBelow, replay, id, container);
     }
 
     Spec atLevel(int level) {
-        return new Spec(this, explicitCategories, event, requestPolicy, level, fixedBelow, id, container);
+        return new Spec(this, explicitCategories, event, requestPolicy, level, fixedBelow, replay, id, container);
     }
 
     Spec fixedBelow(int level) {
-        return new Spec(this, explicitCategories, event, requestPolicy, groupLevel, level, id, container);
+        return new Spec(this, explicitCategories, event, requestPolicy, groupLevel, level, replay, id, container);
+    }
+
+    Spec onReplay(Function<Args, Replay> how) {
+        return new Spec(this, explicitCategories, event, requestPolicy, groupLevel, fixedBelow, how, id, container);
     }
 
     /** A copy with its position in one table; the position may differ in another table. */
     Spec inTable(int position, boolean hasSubcommands) {
         return new Spec(
-                this, explicitCategories, event, requestPolicy, groupLevel, fixedBelow, position, hasSubcommands);
+                this,
+                explicitCategories,
+                event,
+                requestPolicy,
+                groupLevel,
+                fixedBelow,
+                replay,
+                position,
+                hasSubcommands);
     }
 
     public String name() {
@@ -187,6 +205,19 @@ public final class Spec {
     /** How the command runs in a database whose keys are in several groups. */
     public RequestPolicy requestPolicy() {
         return requestPolicy;
+    }
+
+    /** What a replay of lost writes does with this command line. */
+    public Replay replayOf(Args line) {
+        if (replay != null) {
+            return replay.apply(line);
+        }
+        return lacksReplay() ? Replay.BARRIER : Replay.REPLAYED;
+    }
+
+    /** Whether the row must declare its {@link Replay} and does not. A client's write to named keys need not. */
+    boolean lacksReplay() {
+        return replay == null && has(Flag.WRITE) && (has(Flag.FROM_NODES) || keys.isEmpty());
     }
 
     public Set<Flag> flags() {

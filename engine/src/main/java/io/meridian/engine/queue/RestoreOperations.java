@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.Attempt;
@@ -22,6 +23,7 @@ public final class RestoreOperations {
      * running. It also ends the backup's claims, so that no attempt from before the restore is recorded. The result is
      * false if the queue has never had anything to deliver, and so stays as it is.
      */
+    @Replay.As(Replay.IGNORED)
     public record PauseRestored() implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.SigningKeys;
@@ -19,6 +20,7 @@ public final class SigningKeyOperations {
     }
 
     /** Stores these keys unless the database has some; returns those that it has now. */
+    @Replay.As(Replay.IGNORED)
     public record InitSigningKeys(SigningKeys offered) implements QueueOperation.Write<SigningKeys> {
         @Override
         public SigningKeys run(QueueState queue) {
@@ -31,6 +33,7 @@ public final class SigningKeyOperations {
      *
      * @param retired if it is given, nothing changes unless it is the current key, so that a repetition does no harm
      */
+    @Replay.As(Replay.MANUAL)
     public record RotateSigningKeys(String next, Optional<String> retired)
             implements QueueOperation.Write<SigningKeys> {
         public RotateSigningKeys(String next) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DueTick;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param graceMillis how much longer other holders' expired leases last. After an election the group may have been
  *     without a leader for a while, so a surviving holder needs time to report
  */
+@Replay.As(Replay.IGNORED)
 public record Sync(
         long holder,
         long sequence,

@@ -4,6 +4,7 @@ package io.meridian.engine.topic;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.codec.Codec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.model.Producer;
 import io.meridian.engine.topic.model.ProducerEpoch;
@@ -18,6 +19,7 @@ import java.util.Optional;
  *
  * @param transactionalId which the producer of any transactional batch must own; empty if there is none
  */
+@Replay.As(Replay.REPLAYED)
 public record Append(List<Batch> batches, String transactionalId)
         implements TopicOperation.Write<List<Append.Result>>, Codec.Sized {
     /** An upper bound on the encoded size of the fixed fields of a batch, or of the operation itself. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.topic.model.Partition;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * @param isLast whether all other partitions have been recorded. The leader epoch then rises above the copy's, which
  *     makes consumers validate their positions
  */
+@Replay.As(Replay.IGNORED)
 public record RecordDivergence(int epoch, List<Copy> partitions, boolean isLast)
         implements TopicOperation.Removal<Boolean> {
     /** The leader epochs of one partition in that group. Topics go by name, as a consumer's positions do. */

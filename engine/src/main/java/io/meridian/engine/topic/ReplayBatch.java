@@ -3,6 +3,7 @@ package io.meridian.engine.topic;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.EntryContext;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.model.ProducerHistory;
 import io.meridian.engine.topic.model.Topic;
@@ -19,6 +20,7 @@ import java.util.Optional;
  *
  * @param position the index of its result in the lost {@link Append}; empty if that had no result for each batch
  */
+@Replay.As(Replay.REPLAYED)
 public record ReplayBatch(Append.Batch batch, Optional<Integer> position)
         implements TopicOperation.Write<Optional<String>> {
     @Override

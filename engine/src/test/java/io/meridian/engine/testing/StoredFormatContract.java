@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.codec.RecordTypes;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Table;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.topic.TopicOperation;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -81,6 +84,16 @@ public abstract class StoredFormatContract {
             assertThat(Codec.ofType(operation)).isNotNull();
             assertThat(Codec.ofType(RecordTypes.resultTypeOf(operation))).isNotNull();
         });
+    }
+
+    @Test
+    void everyOperationThatWritesDeclaresItsReplay() {
+        assertThat(operations.all())
+                .filteredOn(operation -> !QueueOperation.Read.class.isAssignableFrom(operation)
+                        && !TopicOperation.Read.class.isAssignableFrom(operation)
+                        && !operation.isAnnotationPresent(Replay.As.class))
+                .as("operations without @Replay.As")
+                .isEmpty();
     }
 
     private String declarationOf(Class<?> type) {

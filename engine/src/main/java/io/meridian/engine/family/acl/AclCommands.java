@@ -33,6 +33,7 @@ import io.meridian.engine.command.Denial;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.Permissions;
+import io.meridian.engine.command.Replay;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -80,8 +81,10 @@ public final class AclCommands {
     public static List<Command> of(Supplier<CommandTable> table, Predicate<String> isRedisCommand) {
         return List.of(
                 SERVER.container("ACL", "6.0.0"),
-                SERVER.write("ACL|SETUSER", -3, NONE, "6.0.0", new SetUser(table, isRedisCommand), SECRET_USERS),
-                SERVER.write("ACL|DELUSER", -3, NONE, "6.0.0", AclCommands::delete, REMOVED_USERS),
+                SERVER.write("ACL|SETUSER", -3, NONE, "6.0.0", new SetUser(table, isRedisCommand), SECRET_USERS)
+                        .onReplay(Replay.MANUAL),
+                SERVER.write("ACL|DELUSER", -3, NONE, "6.0.0", AclCommands::delete, REMOVED_USERS)
+                        .onReplay(Replay.REPLAYED),
                 SERVER.read("ACL|GETUSER", 3, NONE, "6.0.0", AclCommands::get, USERS),
                 SERVER.read("ACL|LIST", 2, NONE, "6.0.0", AclCommands::list, USERS),
                 SERVER.read("ACL|USERS", 2, NONE, "6.0.0", AclCommands::names, USERS),

@@ -22,6 +22,7 @@ import io.meridian.engine.command.Command.Exchange;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.NonceTable.Verdict;
 import java.util.Arrays;
@@ -38,6 +39,7 @@ public final class SignatureCommands {
             MERIDIAN.local("ACL|SIGNINGKEY", 4, SINCE, SignatureCommands::signingKey, SECRET)
                     .atLevel(LEVEL_3),
             MERIDIAN.write("MERIDIAN|NONCE", -3, KeySpec.NONE, SINCE, SignatureCommands::nonce, INTERNAL)
+                    .onReplay(Replay.IGNORED)
                     .atLevel(LEVEL_3));
 
     private SignatureCommands() {}

@@ -24,6 +24,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
@@ -47,12 +48,17 @@ public final class CatalogCommands {
     private static final Flag[] REMOVAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, REMOVES};
 
     public static final List<Command> ALL = Stream.<Command>of(
-                    MERIDIAN.write("MERIDIAN|RECORD-WRITE", -6, NONE, SINCE, args -> write(args, false), INTERNAL),
-                    MERIDIAN.write("MERIDIAN|RECORD-RELEASE", -6, NONE, SINCE, args -> write(args, true), REMOVAL),
+                    MERIDIAN.write("MERIDIAN|RECORD-WRITE", -6, NONE, SINCE, args -> write(args, false), INTERNAL)
+                            .onReplay(Replay.IGNORED),
+                    MERIDIAN.write("MERIDIAN|RECORD-RELEASE", -6, NONE, SINCE, args -> write(args, true), REMOVAL)
+                            .onReplay(Replay.IGNORED),
                     MERIDIAN.read("MERIDIAN|RECORD-CHANGES", 4, NONE, SINCE, CatalogCommands::changes, INTERNAL),
-                    MERIDIAN.write("MERIDIAN|DATABASE-OPEN", 4, NONE, SINCE, CatalogCommands::open, INTERNAL),
-                    MERIDIAN.write("MERIDIAN|DATABASE-UPDATE", 4, NONE, SINCE, CatalogCommands::open, REMOVAL),
-                    MERIDIAN.write("MERIDIAN|DATABASE-DROP", -3, NONE, SINCE, CatalogCommands::drop, REMOVAL),
+                    MERIDIAN.write("MERIDIAN|DATABASE-OPEN", 4, NONE, SINCE, CatalogCommands::open, INTERNAL)
+                            .onReplay(Replay.IGNORED),
+                    MERIDIAN.write("MERIDIAN|DATABASE-UPDATE", 4, NONE, SINCE, CatalogCommands::open, REMOVAL)
+                            .onReplay(Replay.IGNORED),
+                    MERIDIAN.write("MERIDIAN|DATABASE-DROP", -3, NONE, SINCE, CatalogCommands::drop, REMOVAL)
+                            .onReplay(Replay.IGNORED),
                     MERIDIAN.read("MERIDIAN|DATABASE-STATUS", 3, NONE, SINCE, CatalogCommands::status, INTERNAL),
                     MERIDIAN.read("MERIDIAN|DATABASE-LIST", 3, NONE, SINCE, CatalogCommands::list, INTERNAL))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))

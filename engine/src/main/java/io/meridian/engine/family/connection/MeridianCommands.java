@@ -25,6 +25,7 @@ import io.meridian.engine.command.Command.Exchange;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.Timeout;
@@ -54,6 +55,7 @@ public final class MeridianCommands {
             MERIDIAN.local("MERIDIAN|DIGEST", 2, SINCE, _ -> MeridianCommands::digest, DIGEST),
             MERIDIAN.read("MERIDIAN|USERS", 2, KeySpec.NONE, SINCE, _ -> MeridianCommands::users, USERS),
             MERIDIAN.write("MERIDIAN|REFUSE", 3, KeySpec.NONE, "0.3.0", MeridianCommands::refuse, INTERNAL)
+                    .onReplay(Replay.IGNORED)
                     .atLevel(FeatureLevels.LEVEL_3),
             UsageCommands.USAGE,
             UsageCommands.USED,

@@ -19,6 +19,7 @@ import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.database.DayTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.database.UsageByDay.Amounts;
@@ -46,6 +47,7 @@ public final class UsageCommands {
 
     static final Command USED = MERIDIAN.write(
                     "MERIDIAN|USED", -REPORT_ARGS, KeySpec.NONE, "0.1.0", UsageCommands::report, INTERNAL)
+            .onReplay(Replay.IGNORED)
             .fixedBelow(FeatureLevels.LEVEL_3);
 
     static final Command USAGE_OF = MERIDIAN.read(

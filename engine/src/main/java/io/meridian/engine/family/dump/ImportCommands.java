@@ -23,6 +23,7 @@ import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Execution.Importing;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.keyspace.GroupKeys;
@@ -45,10 +46,13 @@ public final class ImportCommands {
 
     public static final List<Command> ALL = List.of(
             MERIDIAN.write("MERIDIAN|IMPORT-BEGIN", 4, KeySpec.NONE, SINCE, ImportCommands::begin, BEGIN_OR_END)
+                    .onReplay(Replay.BARRIER)
                     .withRequestPolicy(RequestPolicy.UNSUPPORTED),
             MERIDIAN.write("MERIDIAN|IMPORT", 5, KeySpec.NONE, SINCE, ImportCommands::apply, LOADS_DATA)
+                    .onReplay(Replay.BARRIER)
                     .withRequestPolicy(RequestPolicy.UNSUPPORTED),
-            MERIDIAN.write("MERIDIAN|IMPORT-END", 3, KeySpec.NONE, SINCE, ImportCommands::end, BEGIN_OR_END));
+            MERIDIAN.write("MERIDIAN|IMPORT-END", 3, KeySpec.NONE, SINCE, ImportCommands::end, BEGIN_OR_END)
+                    .onReplay(Replay.BARRIER));
 
     /** The reply to IMPORT-BEGIN EMPTY on a database that is not empty. */
     public static final Reply.Failure NOT_EMPTY = new Reply.Failure("ERR the database has keys or functions");

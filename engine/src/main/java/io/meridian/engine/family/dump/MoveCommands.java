@@ -18,6 +18,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.keyspace.MoveSteps;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -51,28 +52,30 @@ public final class MoveCommands {
     public static List<Command> of(ValueTypes types) {
         return List.of(
                 MERIDIAN.write(
-                        "MERIDIAN|MOVE",
-                        6,
-                        KeySpec.NONE,
-                        SINCE,
-                        MoveCommands::step,
-                        FROM_NODES,
-                        ADMIN,
-                        NOSCRIPT,
-                        NO_MULTI,
-                        REMOVES,
-                        Flag.BEFORE_OPEN),
+                                "MERIDIAN|MOVE",
+                                6,
+                                KeySpec.NONE,
+                                SINCE,
+                                MoveCommands::step,
+                                FROM_NODES,
+                                ADMIN,
+                                NOSCRIPT,
+                                NO_MULTI,
+                                REMOVES,
+                                Flag.BEFORE_OPEN)
+                        .onReplay(Replay.IGNORED),
                 MERIDIAN.write(
-                        "MERIDIAN|MOVE-PIECE",
-                        5,
-                        KeySpec.NONE,
-                        SINCE,
-                        args -> chunk(args, types),
-                        FROM_NODES,
-                        ADMIN,
-                        NOSCRIPT,
-                        NO_MULTI,
-                        Flag.BEFORE_OPEN));
+                                "MERIDIAN|MOVE-PIECE",
+                                5,
+                                KeySpec.NONE,
+                                SINCE,
+                                args -> chunk(args, types),
+                                FROM_NODES,
+                                ADMIN,
+                                NOSCRIPT,
+                                NO_MULTI,
+                                Flag.BEFORE_OPEN)
+                        .onReplay(Replay.IGNORED));
     }
 
     /** Builds the command for a step. Each step uses only the arguments that its method in {@link MoveSteps} takes. */

@@ -19,6 +19,7 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
 import io.meridian.engine.keyspace.Keyspace;
@@ -67,20 +68,34 @@ public final class RestoreCommands {
      */
     public static List<Command> all(List<Consumer<MeteredKeyspace>> onRestored) {
         return Stream.<Command>of(
+                        MERIDIAN.write("MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL)
+                                .onReplay(Replay.IGNORED),
                         MERIDIAN.write(
-                                "MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL),
+                                        "MERIDIAN|RESTORE-CANCEL",
+                                        4,
+                                        KeySpec.NONE,
+                                        SINCE,
+                                        RestoreCommands::cancel,
+                                        RELEASE)
+                                .onReplay(Replay.IGNORED),
                         MERIDIAN.write(
-                                "MERIDIAN|RESTORE-CANCEL", 4, KeySpec.NONE, SINCE, RestoreCommands::cancel, RELEASE),
+                                        "MERIDIAN|RESTORE-FLUSH",
+                                        3,
+                                        KeySpec.NONE,
+                                        SINCE,
+                                        RestoreCommands::flush,
+                                        INTERNAL)
+                                .onReplay(Replay.BARRIER),
+                        MERIDIAN.write("MERIDIAN|RESTORE-LOAD", 5, KeySpec.NONE, SINCE, RestoreCommands::load, LOAD)
+                                .onReplay(Replay.BARRIER),
                         MERIDIAN.write(
-                                "MERIDIAN|RESTORE-FLUSH", 3, KeySpec.NONE, SINCE, RestoreCommands::flush, INTERNAL),
-                        MERIDIAN.write("MERIDIAN|RESTORE-LOAD", 5, KeySpec.NONE, SINCE, RestoreCommands::load, LOAD),
-                        MERIDIAN.write(
-                                "MERIDIAN|RESTORE-UNLOCK",
-                                4,
-                                KeySpec.NONE,
-                                SINCE,
-                                args -> unlock(args, onRestored),
-                                RELEASE),
+                                        "MERIDIAN|RESTORE-UNLOCK",
+                                        4,
+                                        KeySpec.NONE,
+                                        SINCE,
+                                        args -> unlock(args, onRestored),
+                                        RELEASE)
+                                .onReplay(Replay.BARRIER),
                         MERIDIAN.read(
                                 "MERIDIAN|RESTORE-STATUS", 3, KeySpec.NONE, SINCE, RestoreCommands::status, INTERNAL))
                 .map(command -> command.atLevel(FeatureLevels.LEVEL_3))

@@ -23,6 +23,7 @@ import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.keyspace.GroupKeys;
@@ -49,12 +50,15 @@ public final class KeyspaceCommands {
                     .categories(AclCategory.KEYSPACE)
                     .withRequestPolicy(RequestPolicy.ALL_SUM),
             SERVER.write("FLUSHDB", -1, NONE, "1.0.0", KeyspaceCommands::flushdb, DANGEROUS, REMOVES, AUDITED)
+                    .onReplay(Replay.BARRIER)
                     .categories(AclCategory.KEYSPACE)
                     .withRequestPolicy(RequestPolicy.ALL_SAME),
             SERVER.write("FLUSHALL", -1, NONE, "1.0.0", KeyspaceCommands::flushall, DANGEROUS, REMOVES, AUDITED)
+                    .onReplay(Replay.BARRIER)
                     .categories(AclCategory.KEYSPACE)
                     .withRequestPolicy(RequestPolicy.ALL_SAME),
             SERVER.write("SWAPDB", 3, NONE, "4.0.0", KeyspaceCommands::swapdb, FAST, DANGEROUS, REMOVES, AUDITED)
+                    .onReplay(Replay.BARRIER)
                     .categories(AclCategory.KEYSPACE)
                     .withRequestPolicy(RequestPolicy.ALL_SAME));
 

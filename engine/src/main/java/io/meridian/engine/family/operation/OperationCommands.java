@@ -22,8 +22,10 @@ import io.meridian.engine.codec.Codec;
 import io.meridian.engine.codec.RecordTypes;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Replay;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -54,11 +56,17 @@ public record OperationCommands(String subject) {
     }
 
     public List<Command> declare(
-            int readArity, Command.Parser<Command.Query> read, Command.Parser<Command.Action> write) {
+            RecordTypes types,
+            int readArity,
+            Command.Parser<Command.Query> read,
+            Command.Parser<Command.Action> write) {
+        Function<Args, Replay> replay = line -> Replay.of(types.named(line.textAt(2)));
         return Stream.of(
                         MERIDIAN.read(nameOf(Kind.READ), readArity, NONE, SINCE, read, INTERNAL),
-                        MERIDIAN.write(nameOf(Kind.WRITE), WRITE_ARITY, NONE, SINCE, write, INTERNAL),
-                        MERIDIAN.write(nameOf(Kind.REMOVE), WRITE_ARITY, NONE, SINCE, write, REMOVAL))
+                        MERIDIAN.write(nameOf(Kind.WRITE), WRITE_ARITY, NONE, SINCE, write, INTERNAL)
+                                .onReplay(replay),
+                        MERIDIAN.write(nameOf(Kind.REMOVE), WRITE_ARITY, NONE, SINCE, write, REMOVAL)
+                                .onReplay(replay))
                 .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
                 .toList();
     }

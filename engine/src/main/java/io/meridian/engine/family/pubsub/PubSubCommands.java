@@ -28,6 +28,7 @@ import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Session.PubSub.Kind;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -64,7 +65,9 @@ public final class PubSubCommands {
             Family.PUBSUB.local("SSUBSCRIBE", -2, SHARDS, "7.0.0", args -> subscribe(args, Kind.SHARD), SUBSCRIBES),
             Family.PUBSUB.local(
                     "SUNSUBSCRIBE", -1, SHARDS, "7.0.0", args -> unsubscribe(args, Kind.SHARD), SUBSCRIPTION),
-            Family.PUBSUB.write("PUBLISH", 3, KeySpec.NONE, "2.0.0", args -> publish(args, false), PUBLISHES),
+            Family.PUBSUB
+                    .write("PUBLISH", 3, KeySpec.NONE, "2.0.0", args -> publish(args, false), PUBLISHES)
+                    .onReplay(Replay.REPLAYED),
             Family.PUBSUB.write("SPUBLISH", 3, key(1, NOT_KEY), "7.0.0", args -> publish(args, true), PUBLISHES),
             Family.PUBSUB.container("PUBSUB", "2.8.0"),
             Family.PUBSUB.local("PUBSUB|CHANNELS", -2, "2.8.0", args -> channels(args, Kind.CHANNEL), INTROSPECTS),

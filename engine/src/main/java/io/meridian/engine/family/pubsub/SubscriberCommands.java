@@ -21,6 +21,7 @@ import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
@@ -39,8 +40,10 @@ public final class SubscriberCommands {
 
     public static final List<Command> ALL = List.of(
             MERIDIAN.write("MERIDIAN|PUBSUB-REPORT", -5, KeySpec.NONE, SINCE, SubscriberCommands::report, INTERNAL)
+                    .onReplay(Replay.IGNORED)
                     .atLevel(LEVEL_2),
             MERIDIAN.write("MERIDIAN|PUBSUB-NODE", 5, KeySpec.NONE, SINCE, SubscriberCommands::mark, INTERNAL)
+                    .onReplay(Replay.IGNORED)
                     .atLevel(LEVEL_2),
             MERIDIAN.read("MERIDIAN|PUBSUB-COUNTS", -4, KeySpec.NONE, SINCE, SubscriberCommands::counts, INTERNAL)
                     .atLevel(LEVEL_2),

@@ -7,6 +7,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.codec.Codec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.inspect.MessageOperations.CancelMessages;
@@ -52,6 +53,7 @@ public final class LostCancels {
      * @param count how many publications to the destination the write made in the old group. A script may now make
      *     others, and the positions then mean nothing
      */
+    @Replay.As(Replay.REPLAYED)
     public record CancelPublished(long destination, int count, List<Place> places)
             implements QueueOperation.Removal<Integer> {
         @Override
@@ -77,6 +79,7 @@ public final class LostCancels {
     }
 
     /** Follows a cancel whose messages could not be traced, and fails unless they have survived the failover. */
+    @Replay.As(Replay.REPLAYED)
     public record CheckCanceled(List<String> ids) implements QueueOperation.Removal<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

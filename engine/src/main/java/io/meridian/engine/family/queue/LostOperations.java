@@ -3,27 +3,15 @@ package io.meridian.engine.family.queue;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.codec.Codec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.RestoreOperations;
-import io.meridian.engine.queue.SigningKeyOperations;
-import io.meridian.engine.queue.Sync;
-import io.meridian.engine.queue.inspect.MessageOperations;
-import io.meridian.engine.queue.manage.FifoQueueOperations;
-import io.meridian.engine.queue.manage.FlowControlOperations;
-import io.meridian.engine.queue.manage.QueueServiceOperations;
-import io.meridian.engine.queue.manage.UrlGroupOperations;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.QueueLimits;
-import io.meridian.engine.queue.schedule.FireTicks;
 import io.meridian.engine.queue.schedule.ScheduleOperations;
-import io.meridian.engine.queue.workflow.EventOperations;
 import io.meridian.engine.queue.workflow.RunOperations;
 import io.meridian.engine.queue.workflow.WorkflowAction;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Decides what is kept for replay of the queue operations in a log that a failover has lost.
@@ -34,54 +22,15 @@ import java.util.stream.Stream;
  * file.
  */
 public final class LostOperations {
-    private static final Set<String> REPLAYED = namesOf(
-            Publish.class,
-            LostCancels.CancelPublished.class,
-            LostCancels.CheckCanceled.class,
-            MessageOperations.CancelMessages.class,
-            ScheduleOperations.PutSchedule.class,
-            ScheduleOperations.DeleteSchedule.class,
-            ScheduleOperations.PauseSchedule.class,
-            ScheduleOperations.ResumeSchedule.class,
-            FifoQueueOperations.PutFifoQueue.class,
-            FifoQueueOperations.SetFifoQueuePaused.class,
-            FifoQueueOperations.DeleteFifoQueue.class,
-            FlowControlOperations.SetFlowControlPaused.class,
-            FlowControlOperations.PinFlowControl.class,
-            FlowControlOperations.UnpinFlowControl.class,
-            UrlGroupOperations.AddEndpoints.class,
-            UrlGroupOperations.RemoveEndpoints.class,
-            UrlGroupOperations.SetUrlGroupDefaults.class,
-            UrlGroupOperations.DeleteUrlGroup.class,
-            QueueServiceOperations.SetQueuePaused.class,
-            WorkflowBatches.PublishStarts.class,
-            RunOperations.TriggerRuns.class,
-            RunOperations.CancelRuns.class,
-            EventOperations.NotifyWaiters.class,
-            EventOperations.NotifyRun.class,
-            EventOperations.CallWebhook.class,
-            Unreplayable.class);
-
-    private static final Set<String> DROPPED = namesOf(
-            Sync.class,
-            FireTicks.class,
-            SigningKeyOperations.InitSigningKeys.class,
-            RestoreOperations.PauseRestored.class,
-            RunOperations.SubmitStep.class,
-            RunOperations.FinishRun.class);
-
     private LostOperations() {}
 
     /** Stands for a lost operation, and fails with a text for the replay's report. */
+    @Replay.As(Replay.MANUAL)
     public record Unreplayable(String operation) implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {
             throw QueueError.PRECONDITION.because(operation + " cannot be replayed: its client must repeat it");
         }
-    }
-
-    private static Set<String> namesOf(Class<?>... operations) {
-        return Stream.of(operations).map(Class::getSimpleName).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Whether a logged command carries a write of the queue. */
@@ -93,7 +42,7 @@ public final class LostOperations {
 
     /** What is kept in place of a logged command. It is replayed only if {@link #isReplayed} says so. */
     public static Args substituteFor(Args line) {
-        if (!isOperation(line) || DROPPED.contains(line.textAt(2))) {
+        if (!isOperation(line)) {
             return line;
         }
         QueueOperation<?> substitute = substituteFor(QueueOperations.decode(line.textAt(2), line.bytesAt(3)));
@@ -114,13 +63,14 @@ public final class LostOperations {
             case ScheduleOperations.ResumeSchedule resume ->
                 new ScheduleOperations.ResumeSchedule(resume.id(), 0, resume.nextMillis());
             case RunOperations.CancelRuns cancel when !cancel.numbers().isEmpty() -> new Unreplayable(name);
-            default -> REPLAYED.contains(name) ? lost : new Unreplayable(name);
+            case Unreplayable _ -> lost;
+            default -> Replay.of(lost.getClass()) == Replay.MANUAL ? new Unreplayable(name) : lost;
         };
     }
 
     /** Whether a kept command carries an operation that is replayed. */
     public static boolean isReplayed(Args line) {
-        return isOperation(line) && REPLAYED.contains(line.textAt(2));
+        return isOperation(line) && Replay.of(QueueOperations.TYPES.named(line.textAt(2))) != Replay.IGNORED;
     }
 
     /** Names a replayed operation for an operator. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.queue;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
@@ -12,6 +13,7 @@ import io.meridian.engine.queue.model.UrlGroup;
 import java.util.List;
 
 /** Publishes a batch, completely or not at all. The result has the receipts of each publication. */
+@Replay.As(Replay.REPLAYED)
 public record Publish(List<Publication> publications) implements QueueOperation.Write<List<List<Receipt>>> {
     /** How many messages a batch may create, counting each endpoint of a URL group. */
     public static final int MESSAGES_MAX = 1_000;

@@ -19,6 +19,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.queue.QueueState;
@@ -41,7 +42,8 @@ public final class QueueClientCommands {
 
     /** The right to QUEUE.INFO also shows all messages over HTTP, so read-only users do not have it by default. */
     public static final List<Command> ALL = Stream.of(
-                    QUEUE.write("QUEUE.PUBLISH", -3, NONE, SINCE, QueueClientCommands::publish, PUBLISHES),
+                    QUEUE.write("QUEUE.PUBLISH", -3, NONE, SINCE, QueueClientCommands::publish, PUBLISHES)
+                            .onReplay(Replay.REPLAYED),
                     QUEUE.read(
                             "QUEUE.INFO",
                             1,

@@ -28,7 +28,8 @@ public final class QueueCommands {
     private static final OperationCommands COMMANDS = new OperationCommands("QUEUE");
     private static final Codec<QueueLimits> LIMITS = Codec.of(QueueLimits.class);
 
-    public static final List<Command> ALL = COMMANDS.declare(4, QueueCommands::read, QueueCommands::write);
+    public static final List<Command> ALL =
+            COMMANDS.declare(QueueOperations.TYPES, 4, QueueCommands::read, QueueCommands::write);
 
     private QueueCommands() {}
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.queue;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.Publication;
@@ -27,6 +28,7 @@ public final class WorkflowBatches {
     }
 
     /** A batch that brings only new work. */
+    @Replay.As(Replay.REPLAYED)
     public record PublishStarts(List<Publication> publications, List<WorkflowAction> actions)
             implements QueueOperation.Write<List<List<Receipt>>> {
         @Override
@@ -35,7 +37,8 @@ public final class WorkflowBatches {
         }
     }
 
-    /** A batch that continues runs. */
+    /** A batch that continues runs. A replay keeps its other actions, in a batch of their own. */
+    @Replay.As(Replay.IGNORED)
     public record PublishSteps(List<Publication> publications, List<WorkflowAction> actions)
             implements QueueOperation.Write<List<List<Receipt>>> {
         @Override

@@ -32,6 +32,7 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Help;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ArgReader;
@@ -79,6 +80,7 @@ public final class FunctionCommands {
                 SCRIPTING.container("FUNCTION", "7.0.0"),
                 SCRIPTING
                         .write("FUNCTION|LOAD", -3, NONE, "7.0.0", FunctionCommands::load, DENYOOM, NOSCRIPT, AUDITED)
+                        .onReplay(Replay.REPLAYED)
                         .withRequestPolicy(RequestPolicy.ALL_SAME),
                 SCRIPTING
                         .write(
@@ -90,9 +92,11 @@ public final class FunctionCommands {
                                 NOSCRIPT,
                                 REMOVES,
                                 AUDITED)
+                        .onReplay(Replay.REPLAYED)
                         .withRequestPolicy(RequestPolicy.ALL_SAME),
                 SCRIPTING
                         .write("FUNCTION|FLUSH", -2, NONE, "7.0.0", FunctionCommands::flush, NOSCRIPT, REMOVES, AUDITED)
+                        .onReplay(Replay.BARRIER)
                         .withRequestPolicy(RequestPolicy.ALL_SAME),
                 SCRIPTING
                         .write(
@@ -104,6 +108,7 @@ public final class FunctionCommands {
                                 DENYOOM,
                                 NOSCRIPT,
                                 AUDITED)
+                        .onReplay(Replay.BARRIER)
                         .withRequestPolicy(RequestPolicy.ALL_SAME),
                 SCRIPTING.read(
                         "FUNCTION|DUMP", 2, NONE, "7.0.0", _ -> FunctionCommands::dump, NOSCRIPT, HIDES_READ_WRITE),

@@ -39,6 +39,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.KeyOwnership;
@@ -98,6 +99,7 @@ public final class ScriptCommands {
                                 STALE,
                                 HIDES_READ_WRITE,
                                 PASSES_WRITE_PAUSE)
+                        .onReplay(Replay.REPLAYED)
                         .withRequestPolicy(RequestPolicy.ALL_SAME),
                 SCRIPTING
                         .write(
@@ -111,6 +113,7 @@ public final class ScriptCommands {
                                 PASSES_WRITE_PAUSE,
                                 REMOVES,
                                 AUDITED)
+                        .onReplay(Replay.IGNORED)
                         .withRequestPolicy(RequestPolicy.ALL_SAME),
                 SCRIPTING
                         .read("SCRIPT|EXISTS", -3, NONE, "2.6.0", ScriptCommands::exists, NOSCRIPT, HIDES_READ_WRITE)
@@ -125,6 +128,7 @@ public final class ScriptCommands {
                                 ADMIN,
                                 NOSCRIPT,
                                 NO_MULTI)
+                        .onReplay(Replay.IGNORED)
                         .atLevel(FeatureLevels.LEVEL_2),
                 SCRIPTING.local("SCRIPT|KILL", 2, "2.6.0", _ -> _ -> NOT_BUSY, NOSCRIPT, ALLOW_BUSY),
                 SCRIPTING.local("SCRIPT|HELP", 2, "5.0.0", _ -> _ -> help(), LOADING, STALE));

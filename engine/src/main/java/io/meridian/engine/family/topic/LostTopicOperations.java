@@ -4,16 +4,11 @@ package io.meridian.engine.family.topic;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.codec.Codec;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.topic.Append;
-import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.engine.topic.ReplayBatch;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
-import io.meridian.engine.topic.admin.AdminOperations.ConfigureTopic;
-import io.meridian.engine.topic.admin.AdminOperations.CreateTopic;
-import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
-import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
-import io.meridian.engine.topic.admin.AdminOperations.GrowTopic;
 import io.meridian.engine.topic.instance.AppendAll;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
@@ -32,6 +27,7 @@ public final class LostTopicOperations {
     private LostTopicOperations() {}
 
     /** Stands for a lost operation, and fails with a text for the replay's report. */
+    @Replay.As(Replay.MANUAL)
     public record UnreplayableChange(String operation) implements TopicOperation.Write<Boolean> {
         @Override
         public Boolean run(TopicState state) {
@@ -63,14 +59,17 @@ public final class LostTopicOperations {
                 IntStream.range(0, append.batches().size())
                         .mapToObj(at -> new ReplayBatch(append.batches().get(at), Optional.of(at)))
                         .toList();
-            // As it is, so that it stays atomic and its receipt recognizes its retries.
-            case AppendAll _ -> List.of(lost);
             // The replay itself may have been lost.
             case ReplayBatch again -> List.of(new ReplayBatch(again.batch(), Optional.empty()));
-            case EnsureTopic _, CreateTopic _, GrowTopic _, ConfigureTopic _ -> List.of(lost);
-            case DeleteTopic _, DeleteRecords _ ->
-                List.of(new UnreplayableChange(lost.getClass().getSimpleName()));
-            default -> List.of();
+            // It failed when it was replayed, and the first folder still has it.
+            case UnreplayableChange _ -> List.of();
+            default ->
+                switch (Replay.of(lost.getClass())) {
+                    case REPLAYED -> List.of(lost);
+                    case IGNORED -> List.of();
+                    case MANUAL, BARRIER ->
+                        List.of(new UnreplayableChange(lost.getClass().getSimpleName()));
+                };
         };
     }
 

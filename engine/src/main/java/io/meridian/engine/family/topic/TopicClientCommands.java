@@ -22,6 +22,7 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import java.util.List;
@@ -37,10 +38,13 @@ public final class TopicClientCommands {
     private static final Flag[] LISTS_FEEDS = {DANGEROUS, NOSCRIPT, USES_HIDDEN_KEYS};
 
     public static final List<Command> ALL = Stream.of(
-                    TOPIC.write("TOPIC.ADD", -3, NONE, SINCE, AddCommand::new, ADDS),
+                    TOPIC.write("TOPIC.ADD", -3, NONE, SINCE, AddCommand::new, ADDS)
+                            .onReplay(Replay.REPLAYED),
                     TOPIC.container("TOPIC.FEED", SINCE),
-                    TOPIC.write("TOPIC.FEED|ADD", -4, NONE, SINCE, FeedCommands::add, ADDS_FEED),
-                    TOPIC.write("TOPIC.FEED|DEL", 3, NONE, SINCE, FeedCommands::delete, REMOVES_FEED),
+                    TOPIC.write("TOPIC.FEED|ADD", -4, NONE, SINCE, FeedCommands::add, ADDS_FEED)
+                            .onReplay(Replay.MANUAL),
+                    TOPIC.write("TOPIC.FEED|DEL", 3, NONE, SINCE, FeedCommands::delete, REMOVES_FEED)
+                            .onReplay(Replay.REPLAYED),
                     TOPIC.read("TOPIC.FEED|LIST", 2, NONE, SINCE, _ -> FeedCommands::list, LISTS_FEEDS),
                     TOPIC.local("TOPIC.FEED|HELP", 2, SINCE, _ -> FeedCommands::help, LOADING, STALE))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))

@@ -26,7 +26,7 @@ public final class TopicCommands {
     private static final Codec<TopicLimits> LIMITS = Codec.of(TopicLimits.class);
 
     public static final List<Command> ALL = Stream.concat(
-                    COMMANDS.declare(5, TopicCommands::read, TopicCommands::write).stream(),
+                    COMMANDS.declare(TopicOperations.TYPES, 5, TopicCommands::read, TopicCommands::write).stream(),
                     Stream.of(COMMANDS.declarePoll(5, TopicCommands::read), COMMANDS.declareCount()))
             .toList();
 

@@ -2,6 +2,7 @@
 package io.meridian.engine.queue.inspect;
 
 import io.meridian.engine.CommandException;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.DeadLetter;
@@ -20,6 +21,7 @@ public final class DeadLetterOperations {
     private DeadLetterOperations() {}
 
     /** Deletes those of the letters that exist, and returns how many they were. */
+    @Replay.As(Replay.MANUAL)
     public record DeleteDeadLetters(List<String> ids) implements QueueOperation.Removal<Integer> {
         @Override
         public Integer run(QueueState queue) {
@@ -46,6 +48,7 @@ public final class DeadLetterOperations {
      *
      * @param required letters that must exist, or else nothing is changed
      */
+    @Replay.As(Replay.MANUAL)
     public record RetryDeadLetters(List<Retry> retries, List<String> required)
             implements QueueOperation.Write<List<String>> {
         private static final long BYTES_MAX = 1 << 20;

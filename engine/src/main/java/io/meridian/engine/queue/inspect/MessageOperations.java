@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.inspect;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.DeadLetters;
 import io.meridian.engine.queue.QueueOperation;
@@ -37,6 +38,7 @@ public final class MessageOperations {
     }
 
     /** Cancels those of the messages that have not ended, and returns how many they were. */
+    @Replay.As(Replay.REPLAYED)
     public record CancelMessages(List<String> ids) implements QueueOperation.Removal<Integer> {
         /** Each cancel changes about ten rows. */
         public static final int IDS_MAX = 250;
@@ -54,6 +56,7 @@ public final class MessageOperations {
     }
 
     /** Ends a message's wait for its delay or its retry, and returns its id. */
+    @Replay.As(Replay.MANUAL)
     public record ExpediteMessage(String id) implements QueueOperation.Write<String> {
         @Override
         public String run(QueueState queue) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.manage;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.FifoQueues;
@@ -18,6 +19,7 @@ public final class FifoQueueOperations {
     private FifoQueueOperations() {}
 
     /** Creates or changes a queue. A setting that is not given stays as it is. */
+    @Replay.As(Replay.REPLAYED)
     public record PutFifoQueue(String name, Optional<Integer> parallelism, Optional<Boolean> isPaused)
             implements QueueOperation.Write<FifoQueue> {
         @Override
@@ -35,6 +37,7 @@ public final class FifoQueueOperations {
     }
 
     /** Pauses or resumes a queue that exists. */
+    @Replay.As(Replay.REPLAYED)
     public record SetFifoQueuePaused(String name, boolean isPaused) implements QueueOperation.Write<FifoQueue> {
         @Override
         public FifoQueue run(QueueState queue) {
@@ -70,6 +73,7 @@ public final class FifoQueueOperations {
     }
 
     /** Removes a queue and cancels its messages; returns whether it existed. */
+    @Replay.As(Replay.REPLAYED)
     public record DeleteFifoQueue(String name) implements QueueOperation.Removal<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.manage;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueOperation;
@@ -53,6 +54,7 @@ public final class FlowControlOperations {
     }
 
     /** Pauses or resumes a key. */
+    @Replay.As(Replay.REPLAYED)
     public record SetFlowControlPaused(String key, boolean isPaused) implements QueueOperation.Write<Status> {
         @Override
         public Status run(QueueState queue) {
@@ -63,6 +65,7 @@ public final class FlowControlOperations {
     }
 
     /** Fixes the limits that are not 0, and begins a new window. The rate and its period are pinned together. */
+    @Replay.As(Replay.REPLAYED)
     public record PinFlowControl(String key, int parallelism, int rate, long periodMillis)
             implements QueueOperation.Write<Status> {
         @Override
@@ -86,6 +89,7 @@ public final class FlowControlOperations {
     }
 
     /** Lets the next message set a limit again. */
+    @Replay.As(Replay.REPLAYED)
     public record UnpinFlowControl(String key, boolean parallelism, boolean rate)
             implements QueueOperation.Write<Status> {
         @Override
@@ -100,6 +104,7 @@ public final class FlowControlOperations {
     }
 
     /** Begins a new rate window. */
+    @Replay.As(Replay.MANUAL)
     public record ResetFlowControlRate(String key) implements QueueOperation.Write<Status> {
         @Override
         public Status run(QueueState queue) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.manage;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.Totals;
@@ -22,6 +23,7 @@ public final class QueueServiceOperations {
      * Pauses or resumes all deliveries and ticks. On resuming, each schedule that has missed ticks fires once, as after
      * an outage.
      */
+    @Replay.As(Replay.REPLAYED)
     public record SetQueuePaused(boolean isPaused) implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

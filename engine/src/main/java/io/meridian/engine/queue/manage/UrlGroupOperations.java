@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.manage;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueOperation;
@@ -24,6 +25,7 @@ public final class UrlGroupOperations {
      * Adds endpoints to a group, which is created if it is missing. An endpoint replaces any that have its name or its
      * URL.
      */
+    @Replay.As(Replay.REPLAYED)
     public record AddEndpoints(String name, List<Endpoint> endpoints) implements QueueOperation.Write<Integer> {
         @Override
         public Integer run(QueueState queue) {
@@ -49,6 +51,7 @@ public final class UrlGroupOperations {
     }
 
     /** Removes the endpoints that have one of these names or URLs. Removing the last endpoint deletes the group. */
+    @Replay.As(Replay.REPLAYED)
     public record RemoveEndpoints(String name, List<Endpoint> endpoints) implements QueueOperation.Removal<Integer> {
         @Override
         public Integer run(QueueState queue) {
@@ -61,6 +64,7 @@ public final class UrlGroupOperations {
     }
 
     /** Replaces the default options of a group. */
+    @Replay.As(Replay.REPLAYED)
     public record SetUrlGroupDefaults(String name, List<Header> defaults) implements QueueOperation.Write<Integer> {
         @Override
         public Integer run(QueueState queue) {
@@ -96,6 +100,7 @@ public final class UrlGroupOperations {
     }
 
     /** Removes a group that no schedule publishes to; returns whether it existed. Its messages are still delivered. */
+    @Replay.As(Replay.REPLAYED)
     public record DeleteUrlGroup(String name) implements QueueOperation.Removal<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

@@ -2,6 +2,7 @@
 package io.meridian.engine.queue.schedule;
 
 import io.meridian.engine.CommandException;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * <p>A tick counts only while its schedule has the same revision and due time. Since one step checks that, publishes
  * and changes the due time, any number of dispatchers may send a tick any number of times.
  */
+@Replay.As(Replay.IGNORED)
 public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Integer> {
     /** Once an operation has published this many messages or bytes, it leaves its other ticks to the next. */
     private static final int MESSAGES_MAX = 200;

@@ -2,6 +2,7 @@
 package io.meridian.engine.queue.schedule;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.Publisher;
@@ -39,6 +40,7 @@ public final class ScheduleOperations {
      *
      * @param id empty for a new one
      */
+    @Replay.As(Replay.REPLAYED)
     public record PutSchedule(String id, String cron, long firstMillis, Template template)
             implements QueueOperation.Write<String> {
         @Override
@@ -120,6 +122,7 @@ public final class ScheduleOperations {
     }
 
     /** Removes a schedule; returns whether it existed. The messages that it has published are still delivered. */
+    @Replay.As(Replay.REPLAYED)
     public record DeleteSchedule(String id) implements QueueOperation.Removal<Boolean> {
         @Override
         public Boolean run(QueueState queue) {
@@ -131,6 +134,7 @@ public final class ScheduleOperations {
     }
 
     /** Pauses a schedule; returns whether it was running. */
+    @Replay.As(Replay.REPLAYED)
     public record PauseSchedule(String id) implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {
@@ -147,6 +151,7 @@ public final class ScheduleOperations {
      * @param revision the one that the tick was computed for. If it has been replaced since, the replacement counts as
      *     the later of the two changes. 0 stands for any.
      */
+    @Replay.As(Replay.REPLAYED)
     public record ResumeSchedule(String id, long revision, long nextMillis) implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

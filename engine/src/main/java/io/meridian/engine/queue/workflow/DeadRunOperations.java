@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.QueueError;
@@ -36,6 +37,7 @@ public final class DeadRunOperations {
      * @param keepsResults true to resume, false to restart
      * @param needsAll whether an unknown id refuses the operation, rather than being skipped
      */
+    @Replay.As(Replay.MANUAL)
     public record RetryRuns(
             List<String> ids, boolean keepsResults, boolean needsAll, OptionChanges changes, long delayMillis)
             implements QueueOperation.Write<Retried> {
@@ -73,6 +75,7 @@ public final class DeadRunOperations {
     }
 
     /** Takes at most {@link WorkflowLimits#CHANGES_MAX} runs out of the queue; returns how many were in it. */
+    @Replay.As(Replay.MANUAL)
     public record DeleteDeadRuns(List<String> ids) implements QueueOperation.Removal<Integer> {
         @Override
         public Integer run(QueueState queue) {
@@ -89,6 +92,7 @@ public final class DeadRunOperations {
     }
 
     /** Sends a dead run's failure callback again, if that has failed or was canceled. */
+    @Replay.As(Replay.MANUAL)
     public record RetryFailureCallback(String id) implements QueueOperation.Write<RunOperations.Started> {
         @Override
         public RunOperations.Started run(QueueState queue) {
@@ -108,6 +112,7 @@ public final class DeadRunOperations {
     }
 
     /** Stops the delivery of a dead run's failure callback. */
+    @Replay.As(Replay.MANUAL)
     public record CancelFailureCallback(String id) implements QueueOperation.Removal<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

@@ -2,6 +2,7 @@
 package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueOperation;
@@ -47,6 +48,7 @@ public final class EventOperations {
      *
      * @param untilNumber 0 in the first slice; it keeps a run that waits again from receiving the event twice
      */
+    @Replay.As(Replay.REPLAYED)
     public record NotifyWaiters(String eventId, Bytes data, long untilNumber)
             implements QueueOperation.Write<Notified> {
         @Override
@@ -78,6 +80,7 @@ public final class EventOperations {
     }
 
     /** Gives an event to one wait of a run, now or later. The result is empty if the run has ended. */
+    @Replay.As(Replay.REPLAYED)
     public record NotifyRun(String runId, String eventId, Bytes data)
             implements QueueOperation.Write<Optional<Recipient>> {
         @Override
@@ -97,6 +100,7 @@ public final class EventOperations {
     }
 
     /** Like {@link NotifyRun}, but only for a webhook of a live run; returns whether there is one. */
+    @Replay.As(Replay.REPLAYED)
     public record CallWebhook(String runId, String eventId, Bytes request) implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

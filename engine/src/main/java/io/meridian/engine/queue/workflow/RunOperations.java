@@ -3,6 +3,7 @@ package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.QueueError;
@@ -24,6 +25,7 @@ public final class RunOperations {
     public record Started(String id, long createdMillis, boolean isDuplicate) {}
 
     /** Starts runs, all or none. */
+    @Replay.As(Replay.REPLAYED)
     public record TriggerRuns(List<Start> starts) implements QueueOperation.Write<List<Started>> {
         @Override
         public List<Started> run(QueueState queue) {
@@ -44,6 +46,7 @@ public final class RunOperations {
     }
 
     /** Submits a step that does not come as a message. */
+    @Replay.As(Replay.IGNORED)
     public record SubmitStep(Submission submission) implements QueueOperation.Write<Receipt> {
         @Override
         public Receipt run(QueueState queue) {
@@ -52,6 +55,7 @@ public final class RunOperations {
     }
 
     /** Ends a run with its function's result; returns false if the run had ended before. */
+    @Replay.As(Replay.IGNORED)
     public record FinishRun(String id, Bytes result) implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {
@@ -75,6 +79,7 @@ public final class RunOperations {
      *
      * @param numbers from a search; unlike an id, a number never stands for a later run
      */
+    @Replay.As(Replay.REPLAYED)
     public record CancelRuns(List<String> ids, List<Long> numbers) implements QueueOperation.Removal<Integer> {
         @Override
         public Integer run(QueueState queue) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.admin;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.topic.PartitionLog;
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.TopicOperation;
@@ -18,6 +19,7 @@ public final class AdminOperations {
     private AdminOperations() {}
 
     /** Creates a topic. A dry run only checks that it could, and returns nothing. */
+    @Replay.As(Replay.REPLAYED)
     public record CreateTopic(
             String name, int partitions, TopicConfig config, ConfigOverrides settings, boolean isDryRun)
             implements TopicOperation.Write<Optional<Topic>> {
@@ -34,6 +36,7 @@ public final class AdminOperations {
     }
 
     /** Raises a topic's number of partitions to a total. A dry run only checks that it could. */
+    @Replay.As(Replay.REPLAYED)
     public record GrowTopic(String name, int partitions, boolean isDryRun) implements TopicOperation.Write<Topic> {
         @Override
         public Topic run(TopicState state) {
@@ -51,6 +54,7 @@ public final class AdminOperations {
      *
      * <p>It counts as a removal, because lowering a retention is how a full disk is relieved.
      */
+    @Replay.As(Replay.REPLAYED)
     public record ConfigureTopic(String name, ConfigOverrides expected, ConfigOverrides settings, TopicConfig config)
             implements TopicOperation.Removal<Optional<ConfigOverrides>> {
         @Override
@@ -66,6 +70,7 @@ public final class AdminOperations {
     }
 
     /** Deletes a topic, and returns what it was. */
+    @Replay.As(Replay.MANUAL)
     public record DeleteTopic(Topic.Ref topic) implements TopicOperation.Removal<Topic> {
         @Override
         public Topic run(TopicState state) {
@@ -76,6 +81,7 @@ public final class AdminOperations {
     }
 
     /** Deletes a partition's records before an offset, and returns its start offset. */
+    @Replay.As(Replay.MANUAL)
     public record DeleteRecords(String topic, int partition, long offset) implements TopicOperation.Removal<Long> {
         /** The offset that stands for the partition's end. */
         public static final long END = -1;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.admin;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
  * another hour, in which the clock can be corrected. A correction shows as a run that is earlier than the previous one,
  * and has all partitions checked, because the wrong clock may have postponed them.
  */
+@Replay.As(Replay.IGNORED)
 public record Maintain() implements TopicOperation.Removal<Integer> {
     /** The checks and deleted segments of one run. Changing any of these constants needs a feature level. */
     private static final int STEPS_MAX = 256;

@@ -2,6 +2,7 @@
 package io.meridian.engine.topic.compaction;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.PartitionLog;
@@ -35,6 +36,7 @@ public final class CompactionOperations {
     }
 
     /** Starts a run on the next due partition. It ends the run of an earlier leader, and discards what that staged. */
+    @Replay.As(Replay.IGNORED)
     public record BeginCompaction() implements TopicOperation.Removal<Optional<CompactionJob>> {
         @Override
         public Optional<CompactionJob> run(TopicState state) {
@@ -43,6 +45,7 @@ public final class CompactionOperations {
     }
 
     /** Appends batches, which keep their offsets, to the staged segment. Returns its length. */
+    @Replay.As(Replay.IGNORED)
     public record StageBatches(long token, List<Bytes> batches) implements TopicOperation.Write<Long> {
         @Override
         public Long run(TopicState state) {
@@ -67,6 +70,7 @@ public final class CompactionOperations {
      * Replaces the segments from an offset up to the pass's next one with the staged segment. It must end where they
      * do, so that a consumer at any offset finds a batch. Returns the bytes that this frees.
      */
+    @Replay.As(Replay.IGNORED)
     public record SwapSegments(long token, long baseOffset, CompactionPass pass)
             implements TopicOperation.Removal<Long> {
         @Override
@@ -112,6 +116,7 @@ public final class CompactionOperations {
     }
 
     /** Ends a run, and with it the pass if that has reached its end. Returns whether any partition is due. */
+    @Replay.As(Replay.IGNORED)
     public record EndCompaction(long token, CompactionPass pass) implements TopicOperation.Removal<Boolean> {
         @Override
         public Boolean run(TopicState state) {
@@ -127,6 +132,7 @@ public final class CompactionOperations {
     }
 
     /** Ends a failed run, unless another has begun, and postpones its partition. Returns whether any other is due. */
+    @Replay.As(Replay.IGNORED)
     public record AbandonCompaction(long token) implements TopicOperation.Removal<Boolean> {
         @Override
         public Boolean run(TopicState state) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.group;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.Topic;
@@ -23,6 +24,7 @@ public final class CoordinatorOperations {
     private CoordinatorOperations() {}
 
     /** Fences all earlier coordinators, and returns the new one's token. */
+    @Replay.As(Replay.IGNORED)
     public record ClaimGroups() implements TopicOperation.Removal<Long> {
         @Override
         public Long run(TopicState state) {
@@ -74,6 +76,7 @@ public final class CoordinatorOperations {
     }
 
     /** Asks for room for a new member in each of these groups, and creates those that do not exist. */
+    @Replay.As(Replay.IGNORED)
     public record AdmitMembers(long fence, List<String> groups)
             implements TopicOperation.Removal<List<Optional<Refusal>>> {
         @Override
@@ -117,6 +120,7 @@ public final class CoordinatorOperations {
     }
 
     /** Stores a coordinator's changes, in the order of these components. The result has an error for each commit. */
+    @Replay.As(Replay.IGNORED)
     public record WriteGroups(
             long fence,
             List<GroupRecords> records,

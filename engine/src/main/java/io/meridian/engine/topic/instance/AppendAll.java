@@ -2,6 +2,7 @@
 package io.meridian.engine.topic.instance;
 
 import io.meridian.engine.CommandException;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.TopicOperation;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Appends all batches or none. If it is repeated, it returns its first result and appends nothing. */
+@Replay.As(Replay.REPLAYED)
 public record AppendAll(Id id, List<Append.Batch> batches) implements TopicOperation.Write<List<Append.Result>> {
     /**
      * Identifies a request. A slot has one request at a time, and only its last one is remembered, so the number of

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.instance;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
@@ -19,6 +20,7 @@ public final class InstanceOperations {
     private InstanceOperations() {}
 
     /** Creates or replaces an instance. As for committed offsets, only growth can be refused. */
+    @Replay.As(Replay.IGNORED)
     public record SaveInstance(ConsumerInstance instance) implements TopicOperation.Removal<Boolean> {
         @Override
         public Boolean run(TopicState state) {
@@ -42,6 +44,7 @@ public final class InstanceOperations {
     }
 
     /** Removes an instance, and returns whether it existed. */
+    @Replay.As(Replay.IGNORED)
     public record RemoveInstance(ConsumerInstance.Name name) implements TopicOperation.Removal<Boolean> {
         @Override
         public Boolean run(TopicState state) {

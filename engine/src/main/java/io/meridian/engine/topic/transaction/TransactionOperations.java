@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.transaction;
 
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.topic.PartitionLog;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
@@ -21,6 +22,7 @@ public final class TransactionOperations {
     private TransactionOperations() {}
 
     /** Returns the id for an idempotent producer without transactions. Nothing is stored for it until it writes. */
+    @Replay.As(Replay.IGNORED)
     public record NewProducerId() implements TopicOperation.Write<Long> {
         @Override
         public Long run(TopicState state) {
@@ -33,6 +35,7 @@ public final class TransactionOperations {
      *
      * @param current set by an owner that bumps its own epoch, which fails if it has been fenced (KIP-360)
      */
+    @Replay.As(Replay.IGNORED)
     public record InitTransactions(String transactionalId, int timeoutMillis, Optional<ProducerEpoch> current)
             implements TopicOperation.Removal<ProducerEpoch> {
         @Override
@@ -42,6 +45,7 @@ public final class TransactionOperations {
     }
 
     /** Starts a transaction, unless one is open. Returns its number. */
+    @Replay.As(Replay.IGNORED)
     public record BeginTransaction(String transactionalId, ProducerEpoch producer)
             implements TopicOperation.Removal<Long> {
         @Override
@@ -57,6 +61,7 @@ public final class TransactionOperations {
      * Adds all partitions to a transaction, which starts if none is open, or else none of them. The result has an error
      * for each partition, in order.
      */
+    @Replay.As(Replay.IGNORED)
     public record AddPartitionsToTransaction(
             String transactionalId, ProducerEpoch producer, List<TopicPartitions> topics)
             implements TopicOperation.Removal<List<TopicError>> {
@@ -103,6 +108,7 @@ public final class TransactionOperations {
      * @param number of the transaction when the request arrived. The producer retries a write whose outcome is unknown,
      *     and if the first one is applied late, it must not end the next transaction
      */
+    @Replay.As(Replay.IGNORED)
     public record EndTransaction(String transactionalId, ProducerEpoch producer, long number, boolean isCommit)
             implements TopicOperation.Removal<Boolean> {
         @Override
