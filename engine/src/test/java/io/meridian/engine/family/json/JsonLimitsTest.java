@@ -73,7 +73,7 @@ class JsonLimitsTest {
     void longPatternIsChargedOnEveryUse() {
         document("[[[\"x\"]]]");
 
-        assertRejected(TOO_MANY_STEPS, "JSON.DEL", "d", "$" + OFTEN + "[?(@=~\"" + "p".repeat(100_000) + "\")]");
+        assertRejected(TOO_MANY_STEPS, "JSON.DEL", "d", "$" + OFTEN + "[?(@=~\"" + "[" + "p".repeat(60_000) + "]\")]");
     }
 
     @Test

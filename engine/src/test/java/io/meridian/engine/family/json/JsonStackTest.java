@@ -27,8 +27,6 @@ class JsonStackTest {
     /** The result of {@link #nested} if the filter matches. */
     private static final Reply FOUND = Reply.Bulk.of("[".repeat(96) + "\"a\"" + "]".repeat(96));
 
-    private static final Reply NOT_FOUND = Reply.Bulk.of("[]");
-
     private final RedisCli redis = new RedisCli();
 
     private Reply run(String... arguments) throws Exception {
@@ -60,7 +58,9 @@ class JsonStackTest {
 
         for (String pattern : new String[] {groups(250, ""), groups(125, "{1}"), "a" + "{1}".repeat(250)}) {
             assertThat(run("JSON.GET", "d", nested("@=~'" + pattern + "'"))).isEqualTo(FOUND);
-            assertThat(run("JSON.GET", "d", nested("@=~'(" + pattern + ")'"))).isEqualTo(NOT_FOUND);
+            assertThat(run("JSON.GET", "d", nested("@=~'(" + pattern + ")'")))
+                    .asString()
+                    .contains("regular expression is invalid");
         }
     }
 

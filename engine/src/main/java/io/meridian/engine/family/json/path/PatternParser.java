@@ -29,18 +29,21 @@ final class PatternParser {
     static final CharClass WORD = new CharClass(new int[] {'0', '9', 'A', 'Z', '_', '_', 'a', 'z'}, false);
 
     private final int[] text;
+    private final boolean isStrict;
     private int at;
     private int depth;
     private boolean ignoresCase;
     private boolean isDotAll;
     private boolean isMultiline;
 
-    private PatternParser(int[] text) {
+    private PatternParser(int[] text, boolean isStrict) {
         this.text = text;
+        this.isStrict = isStrict;
     }
 
-    static Part parse(Bytes text) {
-        PatternParser parser = new PatternParser(text.toString().codePoints().toArray());
+    /** @param isStrict whether Rust's operators that this parser lacks are rejected instead of taken literally */
+    static Part parse(Bytes text, boolean isStrict) {
+        PatternParser parser = new PatternParser(text.toString().codePoints().toArray(), isStrict);
         Part part = parser.choice();
         if (parser.at < parser.text.length) {
             throw parser.syntaxError();
@@ -150,6 +153,9 @@ final class PatternParser {
         if (accept('B')) {
             return Boundary.NO_WORD;
         }
+        if (isStrict && (peek() == '<' || peek() == '>')) {
+            throw syntaxError();
+        }
         CharClass named = named();
         return named != null ? named : character(escaped());
     }
@@ -218,6 +224,9 @@ final class PatternParser {
         List<Integer> ranges = new ArrayList<>();
         boolean isFirst = true;
         while (isFirst || peek() != ']') {
+            if (isStrict && !isFirst && isAtSetOperator()) {
+                throw syntaxError();
+            }
             isFirst = false;
             int from = next();
             if (from == '[') {
@@ -232,6 +241,9 @@ final class PatternParser {
                 from = escaped();
             }
             int to = from;
+            if (isStrict && isAtSetOperator()) {
+                throw syntaxError();
+            }
             if (peek() == '-' && at + 1 < text.length && text[at + 1] != ']') {
                 at++;
                 to = next();
@@ -245,6 +257,11 @@ final class PatternParser {
         at++;
         return new CharClass(
                 caseFolded(ranges.stream().mapToInt(Integer::intValue).toArray()), isNegated);
+    }
+
+    /** Whether an intersection, a difference or a symmetric difference of classes follows. */
+    private boolean isAtSetOperator() {
+        return at + 1 < text.length && text[at + 1] == peek() && (peek() == '&' || peek() == '-' || peek() == '~');
     }
 
     private static void addRanges(List<Integer> ranges, CharClass named) {

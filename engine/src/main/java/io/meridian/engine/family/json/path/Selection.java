@@ -3,6 +3,7 @@ package io.meridian.engine.family.json.path;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.json.document.Json;
 import io.meridian.engine.family.json.document.JsonValue;
@@ -35,6 +36,9 @@ public final class Selection {
 
     private static final Reply.Failure TOO_NESTED =
             new Reply.Failure("ERR the path takes more than 160 steps inside of each other");
+
+    private static final Reply.Failure UNSUPPORTED_PATTERN = new Reply.Failure(
+            "ERR the filter's regular expression is invalid, too large, or uses unsupported syntax such as Unicode classes");
 
     private final Json root;
     private final StepCounter steps;
@@ -204,13 +208,17 @@ public final class Selection {
         return isAmbiguous[0] ? null : only[0];
     }
 
-    /** Whether a regular expression matches anywhere in a text. An invalid one never matches. */
+    /** Whether a regular expression matches anywhere in a text. Below feature level 4, an invalid one never matches. */
     boolean matchesRegex(Bytes patternText, Bytes text) {
         TextPattern current = pattern;
         count(patternText.length() / BYTES_PER_NAME_STEP);
         if (current == null || !patternText.equals(this.patternText)) {
-            current = TextPattern.of(patternText);
+            boolean isStrict = steps.keys.featureLevel() >= FeatureLevels.LEVEL_4;
+            current = isStrict ? TextPattern.strict(patternText) : TextPattern.of(patternText);
             count(patternText.length() + current.partsAdded());
+            if (isStrict && !current.isValid()) {
+                throw new CommandException(UNSUPPORTED_PATTERN);
+            }
             this.patternText = patternText;
             this.pattern = current;
         }

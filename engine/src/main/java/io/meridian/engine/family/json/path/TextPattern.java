@@ -97,11 +97,11 @@ public final class TextPattern {
     private States current;
     private States following;
 
-    private TextPattern(Bytes text) {
+    private TextPattern(Bytes text, boolean isStrict) {
         boolean isParsed = text.length() <= TEXT_BYTES_MAX;
         if (isParsed) {
             try {
-                add(PatternParser.parse(text));
+                add(PatternParser.parse(text, isStrict));
             } catch (IllegalArgumentException invalid) {
                 isParsed = false;
             }
@@ -113,7 +113,16 @@ public final class TextPattern {
 
     /** Compiles a pattern. An invalid one compiles to a pattern that never matches. */
     public static TextPattern of(Bytes text) {
-        return new TextPattern(text);
+        return new TextPattern(text, false);
+    }
+
+    /** Like {@link #of}, but operators that are not supported make the pattern invalid. */
+    static TextPattern strict(Bytes text) {
+        return new TextPattern(text, true);
+    }
+
+    boolean isValid() {
+        return isValid;
     }
 
     /** The compilation cost: the number of syntax nodes visited, counting each repetition. */
