@@ -175,7 +175,10 @@ final class Executor {
                     hadProcedure = true;
                     NestedExecution execution =
                             new NestedExecution(database, number, at, isFull, procedure instanceof Transaction);
-                    Reply reply = procedure.in(execution);
+                    Reply reply =
+                            procedure instanceof Transaction transaction && keys.featureLevel() >= FeatureLevels.LEVEL_4
+                                    ? runToEnd(transaction, execution, viewOf(database, 0, at))
+                                    : procedure.in(execution);
                     keys.scriptWork().chargeUnits(execution.keys().workUnits());
                     yield reply;
                 }
@@ -185,6 +188,13 @@ final class Executor {
         } finally {
             keys.isAtomic(wasAtomic);
         }
+    }
+
+    private Reply runToEnd(Transaction transaction, Execution execution, KeyspaceView sizes) {
+        return transaction.in(
+                execution,
+                () -> new TransactionRun(commands, keys)
+                        .run(transaction, TransactionCost.of(transaction, commands, sizes), execution));
     }
 
     private boolean exceedsStepLimit(Transaction transaction, int database, EntryContext at) {
@@ -319,6 +329,11 @@ final class Executor {
             if (refusesWrites || (writes == 0 && !allowsOom && lacksMemory(spec, isFull))) {
                 return Errors.OUT_OF_MEMORY;
             }
+            // A transaction's own replies are bounded by its ReplyBudget, and its messages by its length.
+            keys.budget()
+                    .limitsReplies(!isRehearsed
+                            || spec.has(Flag.RUNS_COMMANDS)
+                            || keys.featureLevel() < FeatureLevels.LEVEL_4);
             keys.effects().event(spec.event());
             EntryContext own = new EntryContext(at.index(), at.epochMillis(), at.draw(writes++));
             Command.Action parsed = action.get();

@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class Items {
     // The approximate overhead of an encoded reply.
     private static final int REPLY_BYTES = 8;
-    private static final Reply.Failure ABORTED_WITHOUT_MEMORY = Errors.execAborted(Errors.OUT_OF_MEMORY.line());
-
     private static final Reply.Failure TOO_MANY_REQUESTS = FailureKind.BUSY.failure(
             "too many requests had an Idempotency-Key within an hour, and nothing was applied");
     private static final Reply.Failure REPLY_NOT_KEPT =
@@ -207,7 +205,7 @@ final class Items {
             return withoutAddedSteps(known, transaction);
         }
         if (!executor.admits(transaction, database, at, isFull)) {
-            return ABORTED_WITHOUT_MEMORY;
+            return TransactionRun.OUT_OF_MEMORY;
         }
         // A transaction runs completely or not at all.
         if (keys.scriptWork().isSpent() && has(transaction, spec -> spec.family() == Family.SCRIPTING)) {
@@ -276,7 +274,7 @@ final class Items {
         if (known == null) {
             if (DatabaseIds.isCreated(database) && keys.budget().isOverdrawn()) {
                 // Even a deletion would add its key and its reply.
-                return ABORTED_WITHOUT_MEMORY;
+                return TransactionRun.OUT_OF_MEMORY;
             }
             return table.isFull(request.memoryBytesMax()) ? TOO_MANY_REQUESTS : null;
         }

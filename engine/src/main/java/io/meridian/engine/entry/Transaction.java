@@ -13,6 +13,7 @@ import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.placement.KeyOwnership;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,18 +41,23 @@ public record Transaction(
     public record IdempotencyKey(Bytes key, long content, long memoryBytesMax) {}
 
     /**
-     * The work units after which a transaction's remaining commands are skipped: a few seconds, during which the group
-     * is locked. That is 600 units each for 100,000 commands. Changing it needs a feature level.
+     * The work units after which a transaction's remaining reads are skipped, and below feature level 4 its writes too:
+     * a few seconds, during which the group is locked. Changing it needs a feature level.
      */
-    static final long WORK_UNITS_MAX = 1 << 26;
+    public static final long WORK_UNITS_MAX = 1 << 26;
 
     /** The error for a command that was skipped for that reason. */
-    static final Reply.Failure TOO_LONG = new Reply.Failure(
+    public static final Reply.Failure TOO_LONG = new Reply.Failure(
             "ERR the commands before this one took too long: it was not run, send fewer in a transaction");
 
     /** Runs the commands; if a watched key has changed, runs nothing and returns nil. */
     @Override
     public Reply in(Execution execution) {
+        return in(execution, () -> run(execution));
+    }
+
+    /** Like {@link #in(Execution)}, with another way to run the commands. */
+    public Reply in(Execution execution, Supplier<Reply> run) {
         if (!isServed(execution)) {
             return Errors.KEYS_MOVING;
         }
@@ -60,7 +66,7 @@ public record Transaction(
                 return Reply.NIL_ARRAY;
             }
         }
-        return execution.amongOtherDatabases(() -> run(execution));
+        return execution.amongOtherDatabases(run);
     }
 
     private Reply run(Execution execution) {

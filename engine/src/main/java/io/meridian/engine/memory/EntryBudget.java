@@ -81,6 +81,7 @@ public final class EntryBudget {
     private long shareLeft = SHARE_BYTES;
     private long bytesBefore;
     private boolean fillsOnlyFreed;
+    private boolean limitsReplies = true;
     // An upper bound on what its scripts' writes have allocated, tracked while the database is overdrawn.
     private long scriptBytesMax;
     // Whether it has an overdraft; if so, its length in the entry and the bytes of its replies and messages so far.
@@ -197,6 +198,7 @@ public final class EntryBudget {
         budget = databaseBudgets.isEmpty() ? defaultBudget : databaseBudgets.getOrDefault(database, defaultBudget);
         shareLeft = SHARE_BYTES;
         fillsOnlyFreed = false;
+        limitsReplies = true;
         scriptBytesMax = 0;
         hasOverdraft = false;
         bytesBefore = memory.bytes();
@@ -287,6 +289,11 @@ public final class EntryBudget {
         fillsOnlyFreed = only;
     }
 
+    /** Sets whether {@link #reserveForReply} may reject the next command. */
+    public void limitsReplies(boolean limits) {
+        limitsReplies = limits;
+    }
+
     private boolean isInShare(long bytes) {
         return bytes <= shareLeft && !fillsOnlyFreed;
     }
@@ -336,7 +343,7 @@ public final class EntryBudget {
      * it.
      */
     public void reserveForReply(long bytes) {
-        if (!tryReserveForReply(bytes)) {
+        if (!tryReserveForReply(bytes) && limitsReplies) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }

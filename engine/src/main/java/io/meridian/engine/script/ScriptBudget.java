@@ -80,6 +80,7 @@ public final class ScriptBudget {
     // The steps that the current item's scripts have executed, and its work units.
     private long itemSteps;
     private long itemUnits;
+    private boolean admitsAllScripts;
 
     /** What one database has used. */
     private static final class Account {
@@ -178,6 +179,12 @@ public final class ScriptBudget {
         stepsMax = isSpent() ? 0 : account.steps + STEPS_MAX;
         itemSteps = 0;
         itemUnits = 0;
+        admitsAllScripts = false;
+    }
+
+    /** Lets all scripts of the current item start, because the caller bounds their total. */
+    public void admitAllScriptsOfItem() {
+        admitsAllScripts = true;
     }
 
     /** Charges work units of the current item. */
@@ -227,7 +234,7 @@ public final class ScriptBudget {
     public void checkNotSpent() {
         boolean followsRunaway =
                 DatabaseIds.isCreated(account.database) && account.runawaySteps >= account.itemWorkMax();
-        if (account.steps >= stepsMax || itemSteps >= account.workMax() || followsRunaway) {
+        if (!admitsAllScripts && (account.steps >= stepsMax || itemSteps >= account.workMax() || followsRunaway)) {
             throw new CommandException(SPENT);
         }
     }

@@ -316,7 +316,7 @@ final class WorkUnitsTest {
     }
 
     @Test
-    void aTransactionOverItsWorkLimitFailsItsRemainingCommands() {
+    void aTransactionOverItsWorkLimitFailsItsRemainingCommandsBelowLevel4() {
         // Each command parses a quarter of a million digits and then rejects them.
         List<String> lines = new ArrayList<>(Collections.nCopies(1200, "SORT_RO one BY weight_* ALPHA"));
         lines.add("SET last v");

@@ -56,7 +56,7 @@ final class CompatibilityPage {
         | Values visited by the paths of one JSON command; a changed value counts as 25 or more | 10,000,000 |  |
         | JSON path | 1 MiB, 256 steps, 32 nested brackets |  |
         | Keys per blocking command | 1,024 |  |
-        | Work per transaction, in elements visited (a long string counts as several); the remaining commands fail without running | 67,108,864; [a created database also has an advance check](isolation.md#transactions) |  |
+        | Work per transaction, in elements visited (a long string counts as several); further reads fail, and writes that may exceed it are refused in advance | 67,108,864; [less in a created database](isolation.md#transactions) |  |
         | Transaction size, including its watched keys and 64 bytes per command and key | 64 MiB | `limits.http-body-bytes` |
         | Unread replies per client | 64 MiB | `limits.output-bytes-per-connection` |
         | Input buffered for a client that is not reading its replies (`client-query-buffer-limit`) | 256 MiB | `limits.input-bytes-per-connection` |
