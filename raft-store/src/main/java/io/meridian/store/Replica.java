@@ -206,12 +206,16 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public boolean isServing() {
-        return freshness.isKnown() && clock.isSet() && state.failure() == null && !state.isLoading() && !isClosed;
+        return freshness.isKnown() && clock.isSet() && hasUsableState();
+    }
+
+    private boolean hasUsableState() {
+        return state.failure() == null && !state.isLoading() && !isClosed && !members.isDisputed();
     }
 
     @Override
     public boolean isReadable() {
-        return isServing() || (offline.isActive() && state.failure() == null && !state.isLoading() && !isClosed);
+        return isServing() || (offline.isActive() && hasUsableState());
     }
 
     @Override
@@ -288,15 +292,10 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return nanos == Long.MAX_VALUE ? nanos : nanos / 1_000_000;
     }
 
-    /**
-     * Returns 0 on a leader that a quorum has confirmed within its lease, which is nine tenths of the election timeout.
-     */
+    /** A leader has no lease, because voters that restart may elect another at once. A sole voter has no rival. */
     @Override
     public long stalenessMillis() {
-        if (isLeader() && freshness.confirmationAgeNanos() < tuning.electionTimeoutMillis() * 900_000L) {
-            return 0;
-        }
-        long nanos = freshness.stalenessNanos();
+        long nanos = isLeader() && members.isSoleVoter() ? 0 : freshness.stalenessNanos();
         return nanos == Long.MAX_VALUE ? nanos : (nanos + 999_999) / 1_000_000;
     }
 

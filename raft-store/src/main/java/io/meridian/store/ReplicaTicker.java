@@ -111,7 +111,7 @@ final class ReplicaTicker {
                 // time.
                 batcher.add(ActiveExpiry.EXPIRE, null);
             }
-            // Renews after half a lease, so that an idle leader still knows that it leads.
+            // An idle leader that nobody probes must still know that it leads.
             if (freshness.confirmationAgeNanos() > tuning.electionTimeoutMillis() * 450_000L) {
                 readIndexes.confirm();
             }

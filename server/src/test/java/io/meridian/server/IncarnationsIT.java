@@ -4,6 +4,7 @@ package io.meridian.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.control.identity.BootstrapFiles;
+import io.meridian.proto.Hello;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -85,6 +86,30 @@ final class IncarnationsIT {
             operator.runUntilDone("us-2", "replace-node?name=us-1");
             awaitValue(cluster, "us-1");
             assertThat(operator.post("us-1", "doctor").body()).doesNotContainPattern("may-bootstrap +- +us-1");
+        }
+    }
+
+    @Test
+    void nodeServesNothingOnceItHasRefusedAMemberEvenIfItCannotRecordTheQuarantine() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterPlan.oneRegion(1).with("timeouts: {request: 1s}"), folder);
+                Operator operator = new Operator(cluster);
+                Client client = cluster.client("us-1")) {
+            // Keeps the node in the moment between the refusal and its shutdown.
+            Path obstacle = Files.createDirectory(folder.resolve("us-1/quarantined"));
+            Hello member = Hello.newBuilder().setFromNode("us-2").build();
+
+            cluster.node("us-1").metadata().incarnations().refused(member, "us-2 has called");
+
+            assertThat(client.run("SET balance 0")).startsWith("-CLUSTERDOWN");
+            for (String level : List.of("linearizable", "eventual")) {
+                client.run("MERIDIAN CONSISTENCY " + level);
+                assertThat(client.run("GET balance")).as(level).startsWith("-");
+            }
+            Files.delete(obstacle);
+            Await.until(
+                    "us-1 is quarantined without another call",
+                    () -> operator.read("us-1", "readyz").contains(QUARANTINED));
         }
     }
 

@@ -199,6 +199,7 @@ public final class MetadataLoader implements AutoCloseable {
     private void tick() {
         try {
             learnFromLog();
+            incarnations.tick();
             isFixed |= store.replicas().stream().allMatch(Replica::isServing);
             follow();
             pollIfStale();

@@ -15,9 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +43,11 @@ public final class IncarnationGuard implements ClusterIdentity.RunningNode {
     private final Store store;
     private final Supplier<Topology> topology;
     private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
-    private final AtomicBoolean isDeciding = new AtomicBoolean();
+    // The call that has made this node stop serving; null if there is none. Set and cleared under the monitor.
+    private volatile @Nullable Dispute dispute;
     private final Consumer<String> restart;
+
+    private record Dispute(Hello hello, String reason) {}
 
     private record Refusal(String reason, long atNanos) {}
 
@@ -101,25 +104,42 @@ public final class IncarnationGuard implements ClusterIdentity.RunningNode {
         if (refusals.size() < PEERS_MAX || refusals.containsKey(hello.getFromNode())) {
             refusals.put(hello.getFromNode(), new Refusal(reason, System.nanoTime()));
         }
-        if (config.join().mayBootstrap() && isDeciding.compareAndSet(false, true)) {
-            // Off the event loop: this takes a group's lock and writes a file.
-            Thread.ofVirtual().name("quarantine").start(() -> decide(hello, reason));
+        if (config.join().mayBootstrap() && mustStop(hello)) {
+            // At once, because closing the ports takes time.
+            dispute(new Dispute(hello, reason));
         }
     }
 
-    private void decide(Hello hello, String reason) {
-        try {
-            boolean mustStop = QuarantineRule.mustStop(
-                            config.region(), topology.get(), identity, hello.getFromNode(), hello.getOrigin())
-                    && (identity.conflictWith(hello.getOrigin()).isPresent() || hasNeverAddedNodes());
-            if (mustStop) {
-                new BootstrapFiles(config.data()).quarantine(hello.getFromNode());
-                restart.accept(reason);
+    private boolean mustStop(Hello hello) {
+        return QuarantineRule.mustStop(
+                config.region(), topology.get(), identity, hello.getFromNode(), hello.getOrigin());
+    }
+
+    private synchronized void dispute(@Nullable Dispute now) {
+        dispute = now;
+        identity.disputed(now != null);
+    }
+
+    /**
+     * Quarantines a node that has stopped serving, or lets it serve again if its log shows that it has added members.
+     * Call it about once a second; it takes a group's lock and writes a file.
+     */
+    public void tick() {
+        Dispute open = dispute;
+        if (open == null) {
+            return;
+        }
+        if (!mustStop(open.hello())) {
+            dispute(null);
+        } else if (identity.conflictWith(open.hello().getOrigin()).isPresent() || hasNeverAddedNodes()) {
+            try {
+                new BootstrapFiles(config.data()).quarantine(open.hello().getFromNode());
+                restart.accept(open.reason());
+            } catch (IOException failed) {
+                LOG.error(
+                        "this node has stopped serving, but cannot record its quarantine yet: {}",
+                        FileErrors.text(failed));
             }
-        } catch (IOException failed) {
-            LOG.error("cannot quarantine this node; retrying at the next call: {}", FileErrors.text(failed));
-        } finally {
-            isDeciding.set(false);
         }
     }
 

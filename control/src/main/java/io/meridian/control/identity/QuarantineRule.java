@@ -25,7 +25,7 @@ final class QuarantineRule {
                 .filter(group -> known.contains(group.id().toString()))
                 .toList();
         boolean isYounger = origin.getCreatedMillis() < own.createdMillis();
-        boolean isAsBootstrapped = topology.version() == 0 && !groups.isEmpty();
+        boolean isAsBootstrapped = topology.version() == 0;
         // Data from another region would show that a whole cluster has formed around this node.
         boolean isIsolated = groups.stream().allMatch(group -> group.home().equals(region));
         // A node of that name took part in this bootstrap, so the caller was started on an outdated directory.

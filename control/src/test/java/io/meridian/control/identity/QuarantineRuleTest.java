@@ -33,6 +33,12 @@ final class QuarantineRuleTest {
     }
 
     @Test
+    void aNodeThatIsRefusingAMemberBeforeItsFirstEntryStops() {
+        assertThat(QuarantineRule.mustStop(US, SEEDED, new ClusterIdentity(2_000, Map.of()), "eu-1", EARLIER))
+                .isTrue();
+    }
+
+    @Test
     void aCallerFromAnOlderReleaseCountsAsEarlier() {
         assertThat(QuarantineRule.mustStop(US, SEEDED, BOOTSTRAPPED_AGAIN, "eu-1", ClusterOrigin.getDefaultInstance()))
                 .isTrue();

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param isServing whether it has caught up at least once since it was opened, and has not stopped
  * @param appliedIndex the highest index applied here
  * @param committedIndex the highest index known here to be committed; never below the applied index
- * @param stalenessMillis an upper bound on the state's age: 0 on a leader that a majority has just confirmed, empty
+ * @param stalenessMillis an upper bound on the state's age: 0 on a sole voter, empty
  *     if unknown
  * @param wallAheadMillis how far this node's wall clock is ahead of the group's agreed wall clock; 0 if unknown
  * @param level the group's feature level, as of the last entry applied here

@@ -14,12 +14,16 @@ import java.util.TreeMap;
  * node that knows none is compatible with every peer. Thread-safe.
  */
 public final class ClusterIdentity {
+    /** Why a {@linkplain #isDisputed disputed} node refuses a request. */
+    public static final String DISPUTED = "a member of an earlier cluster with this name has reached this node";
+
     /** The hello must fit in a call's 8 KiB of headers. */
     private static final int GROUPS_SENT_MAX = 32;
 
     private final long createdMillis;
     private final Map<String, Long> stored;
     private volatile RunningNode node = new RunningNode() {};
+    private volatile boolean isDisputed;
 
     /** The node, once its replicas can run. Called on event loops, so no method may block. */
     public interface RunningNode {
@@ -58,6 +62,16 @@ public final class ClusterIdentity {
 
     public void attach(RunningNode running) {
         node = running;
+        isDisputed = false;
+    }
+
+    /** Whether the node seems to have bootstrapped by mistake. Its replicas then accept no read and no write. */
+    public boolean isDisputed() {
+        return isDisputed;
+    }
+
+    public void disputed(boolean isOn) {
+        isDisputed = isOn;
     }
 
     public long createdMillis() {

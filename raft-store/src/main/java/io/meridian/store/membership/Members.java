@@ -13,6 +13,7 @@ import io.meridian.store.common.StoreContext;
 import io.meridian.store.expiry.ActiveExpiry;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.identity.ClusterIdentity;
 import io.meridian.store.logstorage.Epochs;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.propose.Batcher;
@@ -46,6 +47,8 @@ public final class Members {
     private final RaftConfiguration configuration;
     private final ReplicaFolder folder;
     private final ReplicaRepair repair;
+    private final Freshness freshness;
+    private final ClusterIdentity identity;
     private final GroupJoin groupJoin;
     private final MemberChanges changes;
     private final Replacements replacements;
@@ -64,6 +67,8 @@ public final class Members {
             Batcher batcher,
             ReplicaRepair repair) {
         this.repair = repair;
+        this.freshness = freshness;
+        this.identity = context.channels().clusterIdentity();
         this.self = context.node();
         this.context = context;
         this.replica = replica;
@@ -155,7 +160,11 @@ public final class Members {
                 .setVoters(configuration.voters().size())
                 .setVotes(configuration.voters().contains(raft.self()))
                 .setAwaits(status.isLeader() ? changes.pendingReason() : "")
-                .setStalenessMillis(status.stalenessMillis().orElse(Long.MAX_VALUE))
+                // Controllers recognize a working leader by a staleness of 0.
+                .setStalenessMillis(
+                        status.isLeader() && isJustConfirmed()
+                                ? 0
+                                : status.stalenessMillis().orElse(Long.MAX_VALUE))
                 .setLeaderSilenceMillis(replica.leaderSilenceMillis())
                 .setMemoryBytes(replica.memoryBytes())
                 .setSleepingBytes(replica.sleepingBytes())
@@ -194,6 +203,9 @@ public final class Members {
      * @param knownEpoch the newest epoch known to the write's origin
      */
     public @Nullable String refusal(long knownEpoch) {
+        if (isDisputed()) {
+            return ClusterIdentity.DISPUTED;
+        }
         Membership wanted = configuration.desired();
         Epoch epoch = wanted.epoch();
         if (knownEpoch > epoch.getNumber() || (epoch.getNumber() != 0 && folder.epoch() != epoch.getNumber())) {
@@ -204,6 +216,21 @@ public final class Members {
                 && configuration.voters().size() <= 1
                 && !wanted.voters().equals(List.of(self));
         return isOnlyCopy ? "it is waiting for a second voter after a failover" : null;
+    }
+
+    /** See {@link ClusterIdentity#isDisputed}. */
+    public boolean isDisputed() {
+        return identity.isDisputed();
+    }
+
+    /** Whether a majority has confirmed this replica as its leader within the election timeout. */
+    private boolean isJustConfirmed() {
+        return freshness.confirmationAgeNanos() < context.tuning().electionTimeoutMillis() * 900_000L;
+    }
+
+    /** Whether this replica has just led a group that has no other voter. */
+    public boolean isSoleVoter() {
+        return configuration.voters().size() == 1 && isJustConfirmed();
     }
 
     /** Whether this node's own writes are accepted here; see {@link #refusal}. */

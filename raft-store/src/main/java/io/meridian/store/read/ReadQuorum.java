@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.meridian.store.common.ReplicaCounters;
+import io.meridian.store.identity.ClusterIdentity;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.raft.ApplyProgress;
 import io.meridian.store.raft.Freshness;
@@ -75,6 +76,10 @@ public final class ReadQuorum implements ReadIndexes.Raft {
     @Override
     public void readIndex(byte[] context, ReadIndexClosure closure) {
         long term = batcher.term();
+        if (transport.self().clusterIdentity().isDisputed()) {
+            closure.run(new Status(-1, ClusterIdentity.DISPUTED), ReadIndexClosure.INVALID_LOG_INDEX, context);
+            return;
+        }
         if (!batcher.isLeading() && !raft.isStarted()) {
             closure.run(
                     new Status(-1, "the replica has not joined its group yet"),

@@ -80,7 +80,7 @@ final class FreshnessTest {
             Replica far = cluster.replica("far");
             eventually("it serves", () -> far.isServing() && far.appliedIndex() >= index);
             eventually("it is fresh", () -> far.stalenessMillis() < 1_000);
-            eventually("the leader is not stale", () -> cluster.leader().stalenessMillis() == 0);
+            eventually("the leader is not stale", () -> cluster.leader().stalenessMillis() < 1_000);
 
             String leader = cluster.leaderName();
             for (String node : cluster.nodes()) {
@@ -92,6 +92,24 @@ final class FreshnessTest {
             assertThat(leader).isNotEqualTo("far");
             eventually("it knows that it grows old", () -> far.stalenessMillis() > 1_500);
             assertThat(TestClient.read(far, "GET k")).isEqualTo(Reply.Bulk.of("v"));
+        }
+    }
+
+    /** Voters that restart remember no leader, and could elect another at once. */
+    @Test
+    void aLeaderIsNoFresherThanItsLastContactWithAMajority() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3_000));
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k v");
+            Replica leader = cluster.leader();
+            String name = cluster.leaderName();
+            cluster.nodes().stream().filter(node -> !node.equals(name)).forEach(cluster::stop);
+
+            long aloneNanos = System.nanoTime();
+            eventually("some time has passed", () -> System.nanoTime() - aloneNanos > 50_000_000);
+
+            assertThat(leader.stalenessMillis()).isGreaterThan(25);
         }
     }
 
