@@ -148,6 +148,7 @@ final class Dispatcher {
             if (transactions.isOpen() && !command.spec().has(Flag.RUNS_IN_MULTI)) {
                 return queue(command, args, sink);
             }
+            parts.consistency().requireHistoryFor(command);
             if (scripts.mustWait(command.spec(), line)) {
                 return backpressure.apply();
             }

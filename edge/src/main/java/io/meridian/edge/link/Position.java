@@ -58,11 +58,15 @@ public final class Position {
         return other.groups.stream().allMatch(wanted -> inHistoryOf(wanted) != null);
     }
 
-    /** The entry for the same group and incarnation. As at an origin, the incarnation 0 matches any. */
+    /**
+     * The entry for the same group and incarnation, unless it misses a failover. As at an origin, the incarnation 0
+     * matches any.
+     */
     private @Nullable Seen inHistoryOf(Seen wanted) {
         for (int i = 0; i < groups.size(); i++) {
             Seen own = groups.get(i);
             if (own.group().equals(wanted.group())
+                    && own.epoch() >= wanted.epoch()
                     && (own.incarnation() == wanted.incarnation()
                             || own.incarnation() == 0
                             || wanted.incarnation() == 0)) {

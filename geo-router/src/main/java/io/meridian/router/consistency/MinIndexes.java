@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.consistency;
 
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Topology;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.token.SessionToken;
 import io.meridian.router.token.SessionTokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session's minimum index per group: it must never see an older state. Confined to the event loop. */
 public final class MinIndexes {
+    private static final SessionToken NONE = new SessionToken(List.of());
+
     private final Supplier<List<GroupRoute>> routes;
+    private final Supplier<Topology> topology;
     private final SessionTokens tokens;
     // The ordinals of the routes that the session has used, usually one. The node may have had thousands, because
     // groups come and go. The next three arrays have the same order.
@@ -23,6 +29,8 @@ public final class MinIndexes {
     // The tenure of the local replica on which the session saw the index, or 0. That replica will never show less, even
     // in the middle of applying that entry.
     private int[] seenOnTenure = {};
+    // The entries of adopted tokens whose epochs this node did not know; nearly always empty.
+    private SessionToken ahead = NONE;
     // The cached text of the session token, valid until an index changes.
     private String text = "";
     private boolean isTextStale = true;
@@ -30,8 +38,9 @@ public final class MinIndexes {
     private @Nullable MinIndexes proven;
 
     /** @param routes supplies the current routes */
-    MinIndexes(Supplier<List<GroupRoute>> routes, SessionTokens tokens) {
+    MinIndexes(Supplier<List<GroupRoute>> routes, Supplier<Topology> topology, SessionTokens tokens) {
         this.routes = routes;
+        this.topology = topology;
         this.tokens = tokens;
     }
 
@@ -147,7 +156,7 @@ public final class MinIndexes {
      */
     void claim(SessionToken token) {
         if (proven == null) {
-            MinIndexes before = new MinIndexes(routes, tokens);
+            MinIndexes before = new MinIndexes(routes, topology, tokens);
             before.copyFrom(this);
             proven = before;
         }
@@ -159,9 +168,40 @@ public final class MinIndexes {
             for (GroupRoute route : routes.get()) {
                 if (route.name().equals(seen.group()) && isCurrentIncarnation(route, seen.incarnation())) {
                     advance(slot(route), seen.incarnation(), seen.index());
+                    if (hasMissed(route, seen)) {
+                        ahead = ahead.with(new SessionToken(List.of(seen)));
+                        isTextStale = true;
+                    }
                 }
             }
         }
+    }
+
+    /** Whether an entry names a failover that this node has yet to learn of, rather than one that was abandoned. */
+    private boolean hasMissed(GroupRoute route, SessionToken.Seen seen) {
+        return seen.group().equals(route.name())
+                && seen.epoch() > route.epoch()
+                && !topology.get()
+                        .isOfAbandonedEpoch(
+                                new Layout.Fence(seen.group(), seen.incarnation(), seen.index(), seen.epoch()));
+    }
+
+    private Optional<SessionToken.Seen> aheadIn(GroupRoute route) {
+        return ahead.seen().stream().filter(seen -> hasMissed(route, seen)).findFirst();
+    }
+
+    /**
+     * A group whose failover the session has seen and this node has not; null if there is none. What this node reaches
+     * of that group may be the abandoned history, whose indexes are not comparable with the session's.
+     */
+    @Nullable
+    GroupRoute missedFailover() {
+        return ahead.seen().isEmpty()
+                ? null
+                : routes.get().stream()
+                        .filter(route -> aheadIn(route).isPresent())
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Drops the claims, and keeps the indexes from replicas and from trusted tokens. */
@@ -174,6 +214,7 @@ public final class MinIndexes {
 
     private void copyFrom(MinIndexes other) {
         isTextStale = true;
+        ahead = other.ahead;
         // Never modified in place.
         ordinals = other.ordinals;
         if (indexes.length != other.indexes.length) {
@@ -212,7 +253,9 @@ public final class MinIndexes {
         List<SessionToken.Seen> seen = new ArrayList<>();
         for (GroupRoute route : routes.get()) {
             if (find(route) >= 0 && index(route) > 0) {
-                seen.add(new SessionToken.Seen(route.name(), incarnation(route), index(route)));
+                SessionToken.Seen own =
+                        new SessionToken.Seen(route.name(), incarnation(route), index(route), route.epoch());
+                seen.add(ahead.seen().isEmpty() ? own : aheadIn(route).orElse(own));
             }
         }
         return new SessionToken(seen);
@@ -221,6 +264,7 @@ public final class MinIndexes {
     void clear() {
         isTextStale = true;
         proven = null;
+        ahead = NONE;
         ordinals = new int[0];
         indexes = new long[0];
         incarnations = new long[0];

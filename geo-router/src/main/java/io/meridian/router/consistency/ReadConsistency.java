@@ -2,14 +2,18 @@
 package io.meridian.router.consistency;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.ClientContext;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
+import io.meridian.router.common.RouterErrors;
 import io.meridian.router.common.SessionWaits;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Peers;
@@ -63,7 +67,7 @@ public final class ReadConsistency implements Session.ConsistencyControl {
         this.peers = peers;
         this.tokens = tokens;
         this.isInExec = isInExec;
-        this.minIndexes = new MinIndexes(routeTable::all, tokens);
+        this.minIndexes = new MinIndexes(routeTable::all, context::topology, tokens);
     }
 
     public Consistency level() {
@@ -101,6 +105,27 @@ public final class ReadConsistency implements Session.ConsistencyControl {
      */
     public void claim(String token) {
         tokens.read(token).ifPresent(minIndexes::claim);
+    }
+
+    /**
+     * Throws if the command would use a history that the session knows to be abandoned. An {@code eventual} read may,
+     * because it ignores tokens.
+     */
+    public void requireHistoryFor(Command command) {
+        GroupRoute missed = minIndexes.missedFailover();
+        if (missed == null) {
+            return;
+        }
+        boolean usesHistory =
+                switch (command) {
+                    case Command.Write _ -> true;
+                    case Command.Read _ -> !level.isEventual();
+                    case Command.Local local ->
+                        local.spec().has(Flag.ENDS_TRANSACTION) || local.spec().has(Flag.WATCHES);
+                };
+        if (usesHistory) {
+            throw new CommandException(RouterErrors.missedFailover(missed.name()));
+        }
     }
 
     /** The session token, which covers everything that the session has written, read or claimed. */
@@ -173,6 +198,11 @@ public final class ReadConsistency implements Session.ConsistencyControl {
             return new Reply.Failure("ERR not a session token of this cluster");
         }
         minIndexes.raise(wanted.get());
+        GroupRoute missed = minIndexes.missedFailover();
+        if (missed != null) {
+            // Waiting is useless: this node disconnects the database's clients when it learns of the failover.
+            return RouterErrors.missedFailover(missed.name());
+        }
         SyncWait wait = new SyncWait(context, loop, routeTable, minIndexes);
         return waits.defer(wait, wait.within(timeoutMillis));
     }
@@ -193,6 +223,10 @@ public final class ReadConsistency implements Session.ConsistencyControl {
     }
 
     private Response waitFor(ReplicationWait.Durability durability, long count, long timeoutMillis) {
+        GroupRoute missed = minIndexes.missedFailover();
+        if (missed != null) {
+            return RouterErrors.missedFailover(missed.name());
+        }
         List<ReplicationWait> groups = routing.layout().routes().stream()
                 .map(route -> new ReplicationWait(context, loop, peers, route, minIndexes, durability))
                 .toList();

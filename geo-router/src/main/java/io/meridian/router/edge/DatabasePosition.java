@@ -39,6 +39,8 @@ record DatabasePosition(
         boolean isSettled = true;
         for (GroupRoute route : layout.routes()) {
             GroupView view = route.view();
+            // Read first, so that an index from before a failover never gets the new epoch.
+            long epoch = route.epoch();
             // In this order, each figure is at least as new as the one before it.
             long ageMillis = view.stalenessMillis();
             long applied = view.appliedIndex();
@@ -50,7 +52,7 @@ record DatabasePosition(
                 continue;
             }
             groups.add(new InGroup(
-                    new SessionToken.Seen(route.name(), view.incarnation(), delivered),
+                    new SessionToken.Seen(route.name(), view.incarnation(), delivered, epoch),
                     view instanceof RemoteReplica remote ? remote.status().upstream() : self,
                     new Source(view, owned.map(KeyOwnership::layout), owned.map(KeyOwnership::next))));
             stalenessMillis = Math.max(stalenessMillis, ageMillis);
@@ -69,12 +71,13 @@ record DatabasePosition(
         List<SessionToken.Seen> former = new ArrayList<>();
         for (Layout.Fence fence : routing.fencesOf(layout)) {
             if (!layout.groups().contains(fence.group())) {
-                long applied = routeTable
+                Optional<GroupRoute> known = routeTable
                         .find(fence.group())
-                        .filter(route -> route.view().incarnation() == fence.incarnation())
-                        .map(route -> route.view().appliedIndex())
-                        .orElse(0L);
-                former.add(new SessionToken.Seen(fence.group(), fence.incarnation(), Math.max(applied, fence.index())));
+                        .filter(route -> route.view().incarnation() == fence.incarnation());
+                long epoch = known.map(GroupRoute::epoch).orElse(fence.epoch());
+                long applied = known.map(route -> route.view().appliedIndex()).orElse(0L);
+                former.add(new SessionToken.Seen(
+                        fence.group(), fence.incarnation(), Math.max(applied, fence.index()), epoch));
             }
         }
         return former;

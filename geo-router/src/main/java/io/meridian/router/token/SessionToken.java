@@ -12,8 +12,19 @@ public record SessionToken(List<Seen> seen) {
      *
      * @param incarnation the incarnation of the group's history; an index of another incarnation is ignored
      * @param index above 0
+     * @param epoch the group's latest failover that the session knows of; 0 if none. The index may be older
      */
-    public record Seen(String group, long incarnation, long index) {}
+    public record Seen(String group, long incarnation, long index, long epoch) {
+        public Seen(String group, long incarnation, long index) {
+            this(group, incarnation, index, 0);
+        }
+
+        private Seen with(Seen other) {
+            return incarnation == other.incarnation
+                    ? new Seen(group, incarnation, Math.max(index, other.index), Math.max(epoch, other.epoch))
+                    : other;
+        }
+    }
 
     public SessionToken {
         seen = List.copyOf(seen);
@@ -23,12 +34,7 @@ public record SessionToken(List<Seen> seen) {
     public SessionToken with(SessionToken other) {
         Map<String, Seen> both = new LinkedHashMap<>();
         seen.forEach(one -> both.put(one.group(), one));
-        for (Seen one : other.seen) {
-            both.merge(
-                    one.group(),
-                    one,
-                    (own, its) -> own.incarnation() == its.incarnation() && own.index() > its.index() ? own : its);
-        }
+        other.seen.forEach(one -> both.merge(one.group(), one, Seen::with));
         return new SessionToken(List.copyOf(both.values()));
     }
 }

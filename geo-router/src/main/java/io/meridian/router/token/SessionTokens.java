@@ -17,7 +17,12 @@ import java.util.function.ToLongFunction;
  * Encodes session tokens as base64url without padding. A short keyed checksum detects a token that is truncated,
  * mistyped or from another cluster, which is then ignored. The checksum is not a signature.
  *
- * <pre>token = base64url(version:u8 count:varint (group:bytes incarnation:i64 index:varint)* checksum:i32)</pre>
+ * <pre>
+ * token  = base64url(version:u8 count:varint (group:bytes incarnation:i64 index:varint)* epochs? checksum:i32)
+ * epochs = epoch:varint*
+ * </pre>
+ *
+ * <p>The epochs, one per group, are left out if all are 0. They come last, where releases before 0.4.0 ignore them.
  */
 public final class SessionTokens {
     private static final int VERSION = 1;
@@ -46,6 +51,9 @@ public final class SessionTokens {
             out.bytes(Bytes.of(seen.group()));
             out.i64(seen.incarnation());
             out.varint(seen.index());
+        }
+        if (token.seen().stream().anyMatch(seen -> seen.epoch() != 0)) {
+            token.seen().forEach(seen -> out.varint(seen.epoch()));
         }
         out.i32((int) checksum.applyAsLong(out.toBytes()));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray());
@@ -95,6 +103,9 @@ public final class SessionTokens {
         List<SessionToken.Seen> seen = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             seen.add(new SessionToken.Seen(in.bytes().toString(), in.i64(), in.varint()));
+        }
+        if (in.remaining() > 0) {
+            seen.replaceAll(one -> new SessionToken.Seen(one.group(), one.incarnation(), one.index(), in.varint()));
         }
         return new SessionToken(seen);
     }

@@ -3,6 +3,7 @@ package io.meridian.router.consistency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.metadata.Topology;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.SingleNode;
@@ -20,7 +21,8 @@ class MinIndexesTest {
     private final EngineReplica replica = new EngineReplica("us/0", "us-1");
     private final GroupRoute route =
             new GroupRoute(0, Topologies.of("us us-1").groups().getFirst(), replica, "us-1");
-    private final MinIndexes minIndexes = new MinIndexes(() -> List.of(route), SingleNode.tokens());
+    private Topology topology = Topologies.of("us us-1");
+    private final MinIndexes minIndexes = new MinIndexes(() -> List.of(route), () -> topology, SingleNode.tokens());
 
     @AfterEach
     void close() {
@@ -29,6 +31,33 @@ class MinIndexesTest {
 
     private static SessionToken token(long incarnation, long index) {
         return new SessionToken(List.of(new SessionToken.Seen("us/0", incarnation, index)));
+    }
+
+    private SessionToken afterFailover(long epoch) {
+        return new SessionToken(List.of(new SessionToken.Seen("us/0", replica.incarnation(), 5, epoch)));
+    }
+
+    @Test
+    void aClaimedEpochIsPassedOnInTheTokenButBindsNoOtherRequest() {
+        minIndexes.claim(afterFailover(7));
+        minIndexes.recordLocalRead(route, replica.incarnation(), 900);
+
+        assertThat(minIndexes.missedFailover()).isSameAs(route);
+        assertThat(SingleNode.tokens().read(minIndexes.text())).contains(afterFailover(7));
+        assertThat(minIndexes.proven()).isEqualTo(token(replica.incarnation(), 900));
+
+        minIndexes.forgetClaims();
+
+        assertThat(minIndexes.missedFailover()).isNull();
+    }
+
+    @Test
+    void theEpochOfAnAbandonedFailoverIsIgnored() {
+        minIndexes.raise(afterFailover(7));
+
+        topology = new Topology(topology.record().toBuilder().setVersion(8).build());
+
+        assertThat(minIndexes.missedFailover()).isNull();
     }
 
     @Test
