@@ -5,6 +5,7 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.proto.GroupRecord;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
+import io.meridian.proto.Tombstone;
 import io.meridian.proto.TopologyRecord;
 import java.util.List;
 import java.util.Optional;
@@ -64,9 +65,18 @@ public final class ChangeCompletion {
                 .allMatch(group -> isSettled.test(group) || !mayNeedLeavingNodes(settled, group));
         TopologyRecord.Builder next =
                 settled.record().toBuilder().setVersion(settled.version() + 1).clearNodes();
-        settled.record().getNodesList().stream()
-                .filter(node -> !node.getIsLeaving() || !areAllSettled)
-                .forEach(next::addNodes);
+        for (NodeRecord node : settled.record().getNodesList()) {
+            if (!node.getIsLeaving() || !areAllSettled) {
+                next.addNodes(node);
+            } else {
+                Tombstones.add(
+                        next,
+                        Tombstone.newBuilder()
+                                .setName(node.getName())
+                                .setSince(node.getSince())
+                                .setUntil(next.getVersion()));
+            }
+        }
         next.getGroupsBuilderList().stream()
                 .filter(group -> !settled.group(GroupId.parse(group.getId())).isStarting())
                 .filter(group -> isSettled.test(settled.group(GroupId.parse(group.getId()))))

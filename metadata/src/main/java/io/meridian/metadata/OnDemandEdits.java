@@ -32,6 +32,7 @@ public final class OnDemandEdits {
      * Adds a {@linkplain Group#isStarting starting} group, as the last one. If only two of three voters are available,
      * the third is promoted later.
      *
+     * @param level the metadata group's feature level, which all nodes support. A move needs the same in its target
      * @param groupsMax the highest number of groups that may have been added on demand
      * @param reserved the names that restored groups are waiting for
      * @param mayVote whether a node is available; a group can bootstrap only with all of its voters
@@ -40,6 +41,7 @@ public final class OnDemandEdits {
     public static Topology added(
             Topology now,
             GroupSpec spec,
+            int level,
             int groupsMax,
             Set<GroupId> reserved,
             Predicate<NodeId> mayVote,
@@ -49,7 +51,7 @@ public final class OnDemandEdits {
             throw new RefusedException(limitReached(groupsMax));
         }
         GroupId id = TopologyEdit.freeGroupId(now, spec.home(), reserved);
-        return new Topology(withGroup(now, id, spec, mayVote, leaderOf).build());
+        return new Topology(withGroup(now, id, spec, level, mayVote, leaderOf).build());
     }
 
     /**
@@ -69,8 +71,13 @@ public final class OnDemandEdits {
                 .map(RegionId::new)
                 .filter(region -> !now.nodesOf(region).isEmpty())
                 .collect(Collectors.toSet());
-        TopologyRecord.Builder next =
-                withGroup(now, id, new GroupSpec(id.home(), regions, restored.getDedicatedTo()), hasState, leaderOf);
+        TopologyRecord.Builder next = withGroup(
+                now,
+                id,
+                new GroupSpec(id.home(), regions, restored.getDedicatedTo()),
+                FeatureLevels.LEVEL_3,
+                hasState,
+                leaderOf);
         next.getGroupsBuilderList().getLast().getLineageBuilder().setRestoredDigest(restored.getDigest());
         Map<Integer, LayoutRecord> layouts = Stream.concat(
                         next.getLayoutsList().stream(), restored.getLayoutsList().stream())
@@ -87,6 +94,7 @@ public final class OnDemandEdits {
             Topology now,
             GroupId id,
             GroupSpec spec,
+            int level,
             Predicate<NodeId> mayVote,
             Function<GroupId, Optional<String>> leaderOf)
             throws RefusedException {
@@ -95,7 +103,7 @@ public final class OnDemandEdits {
         GroupRecord.Builder group = Topology.newGroup(id, voters, now.version() + 1).toBuilder()
                 .addAllRegions(spec.regions().stream().map(RegionId::name).toList())
                 .setTenancy(Tenancy.newBuilder().setIsOnDemand(true).setDedicatedTo(spec.dedicatedTo()));
-        group.getLineageBuilder().setInitialLevel(FeatureLevels.LEVEL_3);
+        group.getLineageBuilder().setInitialLevel(level);
         int wanted = Math.min(
                 VoteBalancer.DEFAULT_VOTERS,
                 new VoteBalancer(now).fewestFirst(spec.home()).size());

@@ -260,6 +260,11 @@ public final class Topology {
                 .orElseThrow();
     }
 
+    /** The version at which the metadata group was last failed over; 0 if it never was. */
+    public long metadataEpoch() {
+        return metadataGroup().lineage().getEpoch().getNumber();
+    }
+
     /** A copy with the configured peer addresses, except for nodes whose address an operator has set. */
     public Topology withAddressesOf(Topology configured) {
         TopologyRecord.Builder changed = record.toBuilder();

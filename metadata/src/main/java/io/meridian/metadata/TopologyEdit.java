@@ -93,7 +93,7 @@ public final class TopologyEdit {
             }
         }
         if (now.findNode(node.id()).isEmpty()) {
-            next.addNodes(Topology.recordOf(node).toBuilder().setIsAdded(true));
+            next.addNodes(Topology.recordOf(node).toBuilder().setIsAdded(true).setSince(version));
             awaited.add(node.id().name());
         } else if (!now.node(node.id()).equals(node)) {
             node(node.id()).setPeer(node.peer().toString()).setIsAdded(true);
@@ -108,16 +108,22 @@ public final class TopologyEdit {
         }
     }
 
+    /** See {@link #addGroup(RegionId, List, Set, Predicate)}. */
+    public GroupId addGroup(RegionId region, List<NodeId> voters, Predicate<NodeId> isReachable)
+            throws RefusedException {
+        return addGroup(region, voters, Set.of(), isReachable);
+    }
+
     /**
-     * Adds a group to a region, with the lowest free number.
+     * Adds a group to a region, with the lowest number that is neither used nor reserved.
      *
      * @param voters empty to choose the region's nodes with the fewest votes
      * @param isReachable whether a node is reachable; a group can bootstrap only with all of its voters
      */
-    public GroupId addGroup(RegionId region, List<NodeId> voters, Predicate<NodeId> isReachable)
+    public GroupId addGroup(RegionId region, List<NodeId> voters, Set<GroupId> reserved, Predicate<NodeId> isReachable)
             throws RefusedException {
         Topology now = now();
-        GroupId id = freeGroupId(now, region, Set.of());
+        GroupId id = freeGroupId(now, region, reserved);
         List<NodeId> initialVoters = voters.isEmpty()
                 ? choose(region, VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, isReachable)
                 : voters.stream().distinct().toList();
@@ -151,7 +157,7 @@ public final class TopologyEdit {
     }
 
     /**
-     * Removes a group if it exists. Each node then deletes its replica.
+     * Removes a group if it exists. Each node then sets its replica aside, unless {@link #markEmpty} follows.
      *
      * @param contents describes the databases or keys in a group; empty if there are none
      */
@@ -169,6 +175,11 @@ public final class TopologyEdit {
             throw new RefusedException("group " + id + " has " + held.get() + ": move them to other groups first");
         }
         next.removeGroups(now.groups().indexOf(group));
+    }
+
+    /** Lets nodes delete their replicas of a group that this edit has removed. */
+    public void markEmpty(Group removed) {
+        Tombstones.addGroup(next, removed, version);
     }
 
     /** Removes a node's votes without replacing them. The node leaves once the groups no longer need it. */

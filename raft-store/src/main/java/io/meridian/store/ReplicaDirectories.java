@@ -12,10 +12,9 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
 import io.meridian.store.logstorage.LostWrites;
 import io.meridian.store.lost.LostWriter;
-import io.meridian.store.lost.SetAsideFolder;
+import io.meridian.store.membership.ClosedReplicas;
 import io.meridian.store.membership.RestoredGroups;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -113,58 +112,16 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
             } else if (isInDoubt) {
                 keep(membership, "the metadata group was failed over, and may have forgotten that this node voted");
             } else {
-                delete(membership);
+                new ClosedReplicas(options.directory()).delete(of(membership));
             }
         } catch (StoreException unreadable) {
             keep(membership, String.valueOf(unreadable.getMessage()));
         }
     }
 
-    /**
-     * Removes the files of a closed replica whose group no longer exists.
-     *
-     * @param isInDoubt whether to keep the files, unread
-     */
-    void drop(Membership membership, boolean isInDoubt) {
-        if (isInDoubt) {
-            keep(membership, "the metadata group was failed over, and may have forgotten this group");
-        } else {
-            delete(membership);
-        }
-    }
-
     /** Moves the files aside without saving any writes as lost, since the group may have applied them all. */
     private void keep(Membership membership, String why) {
-        try {
-            Path kept = Files.createTempDirectory(
-                    Files.createDirectories(SetAsideFolder.keptIn(options.directory())),
-                    membership.group().replace('/', '-') + "-");
-            Files.move(of(membership), kept.resolve("replica"), StandardCopyOption.ATOMIC_MOVE);
-            LOG.warn(
-                    "this node should no longer have a replica of group {}. Its files are in {}, not "
-                            + "deleted ({}): remove them once you are sure that no data is missing",
-                    membership.group(),
-                    kept,
-                    why);
-        } catch (IOException failed) {
-            LOG.warn("{} is not needed any more, but cannot be moved: {}", of(membership), failed.toString());
-        }
-    }
-
-    /** Deletes any files of a closed replica. A failure only wastes space. */
-    private void delete(Membership membership) {
-        // Renamed first: the node may get a replica of the group again, and must not find half of the old one.
-        Path dropped = options.directory().resolve("dropped");
-        try {
-            Folders.deleteAll(dropped);
-            if (Files.exists(of(membership))) {
-                Files.move(of(membership), dropped, StandardCopyOption.ATOMIC_MOVE);
-                Folders.sync(options.directory());
-                Folders.deleteAll(dropped);
-            }
-        } catch (IOException | UncheckedIOException failed) {
-            LOG.warn("{} is not needed any more, but cannot be deleted: {}", of(membership), failed.toString());
-        }
+        new ClosedReplicas(options.directory()).keep(of(membership), membership.group(), why);
     }
 
     /**

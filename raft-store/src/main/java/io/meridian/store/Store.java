@@ -261,17 +261,13 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Closes the node's replica of a removed group; blocks for a few seconds at most. Its files are deleted, or set
-     * aside if the removal may be unintended.
-     *
-     * @param failedOver the topology version of the metadata group's last failover, in which it may have forgotten
-     *     groups
+     * Closes the node's replica of a group that the topology lacks; blocks for a few seconds at most. Its files stay
+     * where they are, because a failover may only have forgotten the group.
      */
-    public void drop(Replica replica, long failedOver) {
+    public void drop(Replica replica) {
         replicas.remove(replica.group(), replica);
         folders.remove(replica.group());
         replica.close();
-        directories.drop(replica.membership(), replica.membership().version() < failedOver);
     }
 
     /**

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class DatabaseRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseRecords.class);
 
-    private static final String RECORD = "db/";
+    static final String RECORD = "db/";
     private static final String LABEL = "label/";
     private static final String DELETED = "deleted/";
     private static final int PAGE_IDS = 1_024;

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ public final class ManagedDatabases {
     private final TokenIssuer tokens;
     private final Creations creations;
     private final ConfiguredRecords configured;
+    private volatile Predicate<DatabaseRecord> hasBackups = _ -> false;
 
     /**
      * The settings of one node.
@@ -79,6 +81,7 @@ public final class ManagedDatabases {
         this.records = records;
         this.copies = new GroupRecords(groups);
         this.repairs = new Repairs(groups, store, records, copies);
+        store.lost().onRecovery(DatabaseRecords.RECORD, (_, lost) -> repairs.recoverLost(DatabaseRecords.decode(lost)));
         this.tokens = new TokenIssuer(settings.tokenKey());
         this.creations = new Creations(groups, store, records, repairs, tokens, catalog, settings.databasesMax());
         this.configured =
@@ -102,6 +105,11 @@ public final class ManagedDatabases {
     /** Adds a hook. Every node must add the same ones, before it starts its {@link Reconciler}. */
     public void beforeDrop(DropHook hook) {
         repairs.beforeDrop(hook);
+    }
+
+    /** Sets how to tell whether a database has backups that its deletion would destroy. */
+    public void protectBackups(Predicate<DatabaseRecord> test) {
+        hasBackups = test;
     }
 
     /** See {@link #create(DatabaseRecord, String, Consumer, BiConsumer)}. */
@@ -301,14 +309,26 @@ public final class ManagedDatabases {
         if (records.find(uuid).isEmpty() && findConfigured(uuid).isEmpty()) {
             requireAllRecords();
         }
+        findActive(uuid).filter(hasBackups).ifPresent(this::requireLiveCopy);
         store.revoke(
                 () -> deleteAfterSync(uuid, alsoDo),
                 failed -> failed instanceof ControlException refused && refused.kind() == Kind.NOT_FOUND);
     }
 
+    /** An owner who deletes a database because it does not answer may not know that its backups go with it. */
+    private void requireLiveCopy(DatabaseRecord record) {
+        List<String> serving = copies.servingGroups(record);
+        if (!serving.stream().allMatch(groups::exists)
+                || !copies.inspect(record.getId(), serving, new HashMap<>()).isComplete()) {
+            throw Kind.CONFLICT.error("the database does not answer, so its backups may be its only copy, and nothing"
+                    + " was deleted: wait for it, or restore a backup into another database, delete the backups, and"
+                    + " try again. To lock its clients out now, rotate its tokens");
+        }
+    }
+
     /**
      * Throws unless a database without a record certainly does not exist. After a failover or restore of the metadata
-     * group, a group that has not been compared yet may have one whose record was lost. The caller has just synced.
+     * group, a group or a region that has not been heard yet may have one whose record was lost. The caller has just synced.
      */
     public void requireAllRecords() {
         Timeline timeline = store.timeline();
@@ -318,7 +338,7 @@ public final class ManagedDatabases {
         }
         if (!marker.map(StoredRecord::value).equals(Optional.of(timeline.encoded()))) {
             throw Kind.UNAVAILABLE.error(
-                    "no such database is known, but a group that has been unreachable since a failover or restore may have it: repeat the request when all groups are back");
+                    "no such database is known, but a group or region that has been unreachable since a failover or restore may have it: repeat the request when it is back, or removed");
         }
         // The node's copy may be in the middle of the update that brought the marker.
         store.sync();

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Reconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
-    /** Holds the last timeline of the metadata group in which all groups' copies were taken into account. */
+    /** Holds the last timeline of the metadata group in which all groups and regions were taken into account. */
     static final String RECONCILED = "catalog/reconciled";
 
     /** How long the node that changed a record has to finish its own work. */
@@ -72,6 +73,7 @@ public final class Reconciler implements AutoCloseable {
     private final Map<String, Comparison> compared = new ConcurrentHashMap<>();
     private volatile boolean isLeading;
     private volatile boolean isMarkerDue;
+    private volatile Predicate<Topology> haveAllReturned = _ -> true;
 
     /**
      * A database whose record and copies may disagree.
@@ -95,6 +97,11 @@ public final class Reconciler implements AutoCloseable {
                 ids.forEach(id -> changed.put(id, System.nanoTime() + GRACE_NANOS));
             }
         });
+    }
+
+    /** Sets the test of whether a topology has all groups that a failover may have forgotten. It may block. */
+    public void awaitReturns(Predicate<Topology> test) {
+        haveAllReturned = test;
     }
 
     private void schedule(int id, Set<String> holders, long delayNanos) {
@@ -157,8 +164,10 @@ public final class Reconciler implements AutoCloseable {
                     });
             compared.keySet().removeIf(group -> !groups.exists(group));
             settleDue(tenure, down);
+            // The topology is read first, so that a group that it has just adopted counts as not compared.
+            Topology topology = groups.topology();
             if (isMarkerDue && tenure.isHeld() && uncompared().isEmpty() && !lacksRecords()) {
-                markReconciled();
+                markReconciled(topology);
             }
         } catch (ControlException failed) {
             LOG.debug("the records cannot be reconciled yet: {}", failed.getMessage());
@@ -260,11 +269,14 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /** Tells the nodes that the records are complete again; see {@link CatalogFollower}. */
-    private void markReconciled() {
+    private void markReconciled(Topology topology) {
         Timeline timeline = store.timeline();
         ByteString marker = timeline.encoded();
         boolean isNeeded = timeline.epoch() != 0 || store.get(RECONCILED).isPresent() || records.size() > 0;
         if (isNeeded && !store.get(RECONCILED).map(StoredRecord::value).equals(Optional.of(marker))) {
+            if (!haveAllReturned.test(topology)) {
+                return;
+            }
             store.change(batch -> batch.put(RECONCILED, marker));
         }
         isMarkerDue = false;

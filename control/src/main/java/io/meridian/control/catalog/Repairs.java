@@ -13,6 +13,7 @@ import io.meridian.metadata.RegionId;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.State;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +181,40 @@ final class Repairs {
             LOG.info("database {}: {}", id, repair.description);
         }
         return repair;
+    }
+
+    /**
+     * Brings back a created database whose record a failover has lost. If its group has lost it too, it starts empty,
+     * and {@code replay-lost} has its writes. The caller has synced the store.
+     */
+    void recoverLost(DatabaseRecord lost) {
+        int id = lost.getId();
+        if (!DatabaseIds.isCreated(id) || !isActive(lost) || records.find(id).isPresent() || records.isGone(id)) {
+            return;
+        }
+        String main = copies.servingGroups(lost).getFirst();
+        if (groups.topology()
+                .findGroup(GroupId.parse(main))
+                .filter(group -> group.admits(lost.getUuid()))
+                .isEmpty()) {
+            return;
+        }
+        GroupRecords.Responses responses = copies.inspect(id, copies.servingGroups(lost), new HashMap<>());
+        if (!responses.isComplete()) {
+            throw Kind.UNAVAILABLE.error(responses.reason());
+        }
+        if (responses.isDropped() || !responses.copies().isEmpty()) {
+            learn(id, responses);
+            return;
+        }
+        store.change(batch -> {
+            if (DatabaseRecords.read(batch, id).isEmpty()
+                    && !records.isGone(id)
+                    && !isDuplicate(batch, Map.of(main, lost))) {
+                LOG.info("database {}: its record was recovered from this node's earlier copy", lost.getName());
+                DatabaseRecords.write(batch, withFreeLabel(batch, lost));
+            }
+        });
     }
 
     /** Whether a database without a record is as its creation left it, and another one has been made in its place. */

@@ -62,6 +62,7 @@ public final class Discovery {
         }
         // Version 0 does not record that its groups have started, so empty voters would bootstrap them.
         Optional<Topology> known = file.read()
+                .map(KnownTopology::topology)
                 .filter(stored -> stored.version() > 0 || config.join().mayBootstrap() || bootstrap.hasData())
                 .map(stored -> stored.withAddressesOf(config.topology()));
         known = known.map(stored -> hasSelf(stored) ? checkRemoteRegions(stored, calls) : stored);

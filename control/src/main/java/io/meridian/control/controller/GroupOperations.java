@@ -39,7 +39,7 @@ record GroupOperations(TopologyChanges changes, GroupRemovals removals) {
         }
         return changes.make(changeRequest, (edit, replicaReports) -> {
             requireRegion(region, replicaReports.topology());
-            GroupId id = edit.addGroup(region, voters, replicaReports::mayVote);
+            GroupId id = edit.addGroup(region, voters, changes.loader().reservedNames(), replicaReports::mayVote);
             if (replicaReports.reservedNames().contains(id)) {
                 throw new RefusedException(
                         "nodes have restored a group " + id + ", which has not started yet: see their /readyz");

@@ -8,6 +8,7 @@ import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.OnDemandEdits;
+import io.meridian.metadata.Tombstones;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
@@ -72,9 +73,12 @@ public final class GroupRemovals {
             removal.make(edit, contents(edit, reports));
             Topology next = edit.now();
             reports.requireAllRespondIfGroupsRemoved(next);
-            List<GroupId> open = now.groups().stream()
-                    .filter(group -> next.findGroup(group.id()).isEmpty()
-                            && !group.tenancy().getIsClosed())
+            List<Group> removed = now.groups().stream()
+                    .filter(group -> next.findGroup(group.id()).isEmpty())
+                    .toList();
+            removed.stream().filter(group -> isKnownToBeEmpty(group, reports)).forEach(edit::markEmpty);
+            List<GroupId> open = removed.stream()
+                    .filter(group -> !group.tenancy().getIsClosed())
                     .map(Group::id)
                     .toList();
             if (!open.isEmpty() && !request.isDryRun() && supportsManagedDatabases(now, router)) {
@@ -118,10 +122,19 @@ public final class GroupRemovals {
                 throw new RefusedException("group " + id + " has no leader, or still has old keys");
             }
         }
-        Topology next = group.tenancy().getIsClosed()
-                ? OnDemandEdits.removed(withLayoutsOf(edit.now(), now), id)
-                : OnDemandEdits.closed(now, List.of(id), true);
-        var _ = propose(next, reports);
+        if (group.tenancy().getIsClosed()) {
+            Topology next = OnDemandEdits.removed(withLayoutsOf(edit.now(), now), id);
+            var _ = propose(isKnownToBeEmpty(group, reports) ? Tombstones.withEmptyGroup(next, group) : next, reports);
+        } else {
+            var _ = propose(OnDemandEdits.closed(now, List.of(id), true), reports);
+        }
+    }
+
+    /** Only a leader can tell. Even a starting group may have begun, in versions that a failover has lost. */
+    private static boolean isKnownToBeEmpty(Group group, ReplicaReports reports) {
+        return group.isStarting()
+                ? reports.topology().metadataEpoch() == 0
+                : reports.leaderOf(group).isPresent();
     }
 
     /** A database without keys still has users, which a failover may need to fall back to. */

@@ -8,6 +8,7 @@ import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.identity.IncarnationGuard;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.MetadataDocument;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
@@ -18,6 +19,7 @@ import io.meridian.proto.ProposeAnswer;
 import io.meridian.proto.ProposeRequest;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.RestoredGroup;
+import io.meridian.proto.Tombstone;
 import io.meridian.proto.TopologyRecord;
 import io.meridian.rpc.Broadcast;
 import io.meridian.store.NodeAgreedClock;
@@ -25,6 +27,7 @@ import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.membership.ClosedReplicas;
 import io.meridian.store.membership.RestoredGroups;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,6 +44,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,17 +74,18 @@ public final class MetadataLoader implements AutoCloseable {
     private final MoveCoordinator moves;
     private final IncarnationGuard incarnations;
     private final WaitingGroups waitingGroups;
-    private final AtomicReference<Topology> newest;
+    private final AtomicReference<KnownTopology> newest;
+    private final LeftoverReplicas leftovers;
     // One thread may wait for other nodes while the other waits for the local disk and replicas.
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(
             2, Thread.ofPlatform().daemon().name("metadata-", 0).factory());
-    // The latest version that each node has acknowledged.
-    private final Map<NodeId, Long> acknowledged = new ConcurrentHashMap<>();
+    private final Acknowledgements acknowledged;
     private final Set<NodeId> gossiping = ConcurrentHashMap.newKeySet();
     private final LeaderTasks leaderTasks = new LeaderTasks();
     private final ReentrantLock following = new ReentrantLock();
     private volatile @Nullable Listener listener;
     private volatile Topology proposed;
+    private volatile BooleanSupplier hasLostRecords = () -> true;
     // Whether the topology is authoritative, rather than a seed that changes with the configuration.
     private volatile boolean isFixed;
     // These two are guarded by the lock.
@@ -100,18 +107,24 @@ public final class MetadataLoader implements AutoCloseable {
     }
 
     /** Takes ownership of the client. */
-    public MetadataLoader(ControlConfig config, Discovery.Found found, Store store, MetadataClient calls) {
+    public MetadataLoader(ControlConfig config, Discovery.Found found, Store store, MetadataClient calls)
+            throws StoreException {
         this.config = config;
         this.file = new TopologyFile(config.data());
         this.store = store;
         this.waitingGroups = new WaitingGroups(new RestoredGroups(config.data().resolve("store")));
         this.calls = calls;
         this.moves = new MoveCoordinator(config.node(), this, calls);
-        this.newest = new AtomicReference<>(found.topology());
+        this.leftovers = new LeftoverReplicas(new ClosedReplicas(config.data().resolve("store")));
+        this.acknowledged = new Acknowledgements(config.node());
+        this.newest = new AtomicReference<>(file.read()
+                .filter(stored -> stored.topology().digest() == found.topology().digest())
+                .map(stored -> stored.followedBy(found.topology(), config.node()))
+                .orElseGet(() -> new KnownTopology(found.topology())));
         this.proposed = found.topology();
         this.isFixed = found.isFixed();
         this.followedVersion = found.topology().version();
-        this.incarnations = IncarnationGuard.attach(config, calls.identity(), store, newest::get, this::reopen);
+        this.incarnations = IncarnationGuard.attach(config, calls.identity(), store, this::topology, this::reopen);
     }
 
     /** Starts the background work; the node must already have applied the initial topology. */
@@ -134,7 +147,48 @@ public final class MetadataLoader implements AutoCloseable {
 
     /** The newest version that this node knows. */
     public Topology topology() {
+        return known().topology();
+    }
+
+    KnownTopology known() {
         return newest.get();
+    }
+
+    NodeId self() {
+        return config.node();
+    }
+
+    /** The regions that are not known to have a topology version. */
+    Set<String> regionsWithout(long version) {
+        return acknowledged.regionsWithout(version, topology());
+    }
+
+    /** The names of groups that may yet return: forgotten ones, and those whose removal a failover could undo. */
+    Set<GroupId> reservedNames() {
+        KnownTopology known = known();
+        Stream<String> removed = known.topology().record().getTombstonesList().stream()
+                .filter(tombstone -> tombstone.getName().contains("/")
+                        && !regionsWithout(tombstone.getUntil()).isEmpty())
+                .map(Tombstone::getName);
+        return Stream.concat(
+                        Stream.concat(known.forgottenGroups().stream(), removed).map(GroupId::parse),
+                        acknowledged.forgottenGroups(known.topology()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Sets how to tell whether this node may have records that a failover has lost. Until then it assumes so. */
+    public void watchLostRecords(BooleanSupplier mayHaveAny) {
+        hasLostRecords = mayHaveAny;
+    }
+
+    /** Whether this node may still have groups, nodes or records to return after a failover. */
+    boolean isReturning() {
+        return known().hasForgotten() || hasLostRecords.getAsBoolean();
+    }
+
+    /** The same for all nodes, as of their last answers. */
+    boolean isAnyReturning() {
+        return isReturning() || acknowledged.isAnyReturning(topology());
     }
 
     /** The groups that this node has restored, and that have not started yet. */
@@ -183,7 +237,8 @@ public final class MetadataLoader implements AutoCloseable {
             return;
         }
         Topology received = new Topology(record).withAddressesOf(config.topology());
-        var _ = newest.accumulateAndGet(received, (had, now) -> now.version() > had.version() ? now : had);
+        var _ = newest.updateAndGet(
+                had -> received.version() > had.topology().version() ? had.followedBy(received, config.node()) : had);
         isFixed = true;
         schedule(this::follow, 0);
     }
@@ -250,8 +305,13 @@ public final class MetadataLoader implements AutoCloseable {
             if (node == null || threads.isShutdown()) {
                 return;
             }
-            Topology now = topology();
-            write(now);
+            KnownTopology known = known();
+            Topology now = known.topology();
+            write(known);
+            if (known.isForgotten(config.node())) {
+                node.reopen("a failover has forgotten it. It waits until a member that knew it has returned");
+                return;
+            }
             if (now.findNode(config.node()).isEmpty()) {
                 node.removed();
                 return;
@@ -266,6 +326,8 @@ public final class MetadataLoader implements AutoCloseable {
                 followedVersion = now.version();
             }
             gossip(now);
+            leftovers.dispose(
+                    known, version -> acknowledged.regionsWithout(version, now).isEmpty());
             if (store.replicas().stream().anyMatch(replica -> replica.members().hasDiverged())) {
                 node.reopen("a group has failed over without entries that this node has");
             }
@@ -276,10 +338,11 @@ public final class MetadataLoader implements AutoCloseable {
         }
     }
 
-    private void write(Topology now) {
+    private void write(KnownTopology known) {
+        Topology now = known.topology();
         try {
             if (isFixed && writtenVersion != now.version()) {
-                file.write(now);
+                file.write(known);
                 writtenVersion = now.version();
             }
         } catch (IOException failed) {
@@ -297,7 +360,7 @@ public final class MetadataLoader implements AutoCloseable {
 
     private void gossip(Topology now) {
         for (NodeId node : others(now)) {
-            if (acknowledged.getOrDefault(node, 0L) < now.version() && gossiping.add(node)) {
+            if (!acknowledged.has(node, now.version()) && gossiping.add(node)) {
                 var _ = exchange(node, now, ExchangeRequest.newBuilder()).whenComplete((_, failure) -> {
                     gossiping.remove(node);
                     if (failure == null && topology().version() > now.version()) {
@@ -313,7 +376,7 @@ public final class MetadataLoader implements AutoCloseable {
      * node that has lost the topology since then fails the call, and gets all of it with the next one.
      */
     private CompletableFuture<ExchangeAnswer> exchange(NodeId node, Topology own, ExchangeRequest.Builder request) {
-        boolean isKnown = own.version() > 0 && acknowledged.getOrDefault(node, 0L) >= own.version();
+        boolean isKnown = own.version() > 0 && acknowledged.has(node, own.version());
         request.setTopology(
                 isKnown
                         ? TopologyRecord.newBuilder()
@@ -324,10 +387,13 @@ public final class MetadataLoader implements AutoCloseable {
         CompletableFuture<ExchangeAnswer> call = calls.exchange(node.name(), request.build());
         return call.whenComplete((answer, failure) -> {
             if (failure == null) {
-                acknowledged.merge(node, own.version(), Math::max);
                 learn(answer.getTopology());
+                // A node with the version of another failover has never had this one.
+                if (topology().metadataEpoch() == own.metadataEpoch()) {
+                    acknowledged.record(node, own.version(), answer);
+                }
             } else if (isKnown && Status.fromThrowable(failure).getCode() == Status.Code.INTERNAL) {
-                acknowledged.remove(node);
+                acknowledged.forget(node);
             }
         });
     }

@@ -62,6 +62,9 @@ public final class MetadataService extends CatalogPeerGrpc.CatalogPeerImplBase {
             if (request.getWantsNewest()) {
                 loader.learnFromLog();
             }
+            // Before the topology, which then has whatever this node no longer lists.
+            response.setIsReturning(loader.isReturning())
+                    .addAllForgottenGroups(loader.known().forgottenGroups());
             Topology own = loader.topology();
             if (own.version() > request.getTopology().getVersion()) {
                 response.setTopology(own.record());

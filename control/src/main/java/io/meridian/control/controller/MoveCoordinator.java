@@ -137,6 +137,18 @@ public final class MoveCoordinator {
         return balance.keySet();
     }
 
+    /** Whether a group would still be in the topology after the loss of any one region, as far as this node knows. */
+    public boolean outlivesLostRegion(String group) {
+        Topology now = loader.topology();
+        int regions = now.regions().size();
+        return find(group)
+                .filter(known -> regions
+                                - loader.regionsWithout(known.lineage().getSince())
+                                        .size()
+                        >= Math.min(2, regions))
+                .isPresent();
+    }
+
     /**
      * Stores a layout in the topology without a move. Blocks for a few seconds at most.
      *

@@ -2,9 +2,11 @@
 package io.meridian.control.controller;
 
 import io.meridian.control.common.GroupCalls;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.GroupSpec;
@@ -20,6 +22,7 @@ import io.meridian.proto.RestoredGroup;
 import io.meridian.router.Router;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,7 +186,17 @@ public final class OnDemandGroups {
             throw new TimeoutException("this needs a new Raft group in region " + spec.home()
                     + ", and too few of that region's nodes are up");
         }
-        propose(OnDemandEdits.added(now, spec, groupsMax, reports.reservedNames(), reports::mayVote, this::leaderOf));
+        Set<GroupId> reserved = new HashSet<>(reports.reservedNames());
+        reserved.addAll(loader.reservedNames());
+        propose(OnDemandEdits.added(now, spec, metadataLevel(), groupsMax, reserved, reports::mayVote, this::leaderOf));
+    }
+
+    private int metadataLevel() {
+        String metadataGroup = loader.topology().metadataGroup().id().toString();
+        return router.views().stream()
+                .filter(view -> view.group().equals(metadataGroup))
+                .mapToInt(GroupView::featureLevel)
+                .reduce(FeatureLevels.LEVEL_3, Math::max);
     }
 
     private Optional<String> leaderOf(GroupId group) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 public final class TopologyFile {
     private static final String NAME = "topology";
     private static final String RECORD = "record";
+    private static final String FORGOTTEN = "forgotten";
 
     private final Path path;
     private final IdentityFile file;
@@ -31,13 +32,13 @@ public final class TopologyFile {
     }
 
     /** Empty until the node has seen all groups of the seed topology serving, or has learned that from another node. */
-    Optional<Topology> read() throws StoreException {
+    Optional<KnownTopology> read() throws StoreException {
         if (!file.exists()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Topology(TopologyRecord.parseFrom(
-                    Base64.getDecoder().decode(file.read().getOrDefault(RECORD, "")))));
+            Map<String, String> values = file.read();
+            return Optional.of(new KnownTopology(new Topology(decode(values, RECORD)), decode(values, FORGOTTEN)));
         } catch (StoreException | InvalidProtocolBufferException | IllegalArgumentException damaged) {
             throw new StoreException(
                     path + " is unusable: " + damaged.getMessage()
@@ -46,8 +47,16 @@ public final class TopologyFile {
         }
     }
 
-    void write(Topology topology) throws IOException {
-        file.write(Map.of(
-                RECORD, Base64.getEncoder().encodeToString(topology.record().toByteArray())));
+    private static TopologyRecord decode(Map<String, String> values, String name)
+            throws InvalidProtocolBufferException {
+        return TopologyRecord.parseFrom(Base64.getDecoder().decode(values.getOrDefault(name, "")));
+    }
+
+    void write(KnownTopology known) throws IOException {
+        file.write(Map.of(RECORD, encode(known.topology().record()), FORGOTTEN, encode(known.forgotten())));
+    }
+
+    private static String encode(TopologyRecord record) {
+        return Base64.getEncoder().encodeToString(record.toByteArray());
     }
 }

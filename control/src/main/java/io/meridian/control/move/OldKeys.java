@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 
 /**
  * Deletes moved keys from their old group, but only once every region has the new copy on disk (ADR 0065). That
- * includes the segments of topics, which a majority of the new group's voters must have too.
+ * includes the segments of topics, which a majority of the new group's voters must have too. A second region must also
+ * know of the new group, or a failover would continue without it.
  *
  * <p>A region applies the two groups' logs independently, and could otherwise delete the old copy before it has the new
  * one. Not thread-safe; its methods throw {@link MoveException}.
@@ -60,6 +61,11 @@ final class OldKeys {
         Set<String> behind = regionsWithout(nodes, known.entries());
         if (!behind.isEmpty()) {
             return Optional.of("these regions have the new copy: " + behind);
+        }
+        for (String group : effective.groups()) {
+            if (!moves.outlivesLostRegion(group)) {
+                return Optional.of("a second region knows of group " + group);
+            }
         }
         MovedSegments segments = askForSegments(
                         partition, effective, known.entries(), moves.withReplicas(nodes, effective.main()))

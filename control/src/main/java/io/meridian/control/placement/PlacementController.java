@@ -15,6 +15,7 @@ import io.meridian.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs relocations and the cleanup of groups on the metadata group's leader. Has a thread only while it works. */
 public final class PlacementController implements AutoCloseable {
@@ -29,6 +30,7 @@ public final class PlacementController implements AutoCloseable {
     private final Relocations relocations;
     private final GroupCleanup cleanup;
     private final OnDemandGroups groups;
+    private final FailoverReturn failoverReturn;
     private final LeaderTasks tasks = new LeaderTasks();
     private volatile boolean isLeading;
 
@@ -47,6 +49,7 @@ public final class PlacementController implements AutoCloseable {
         this.loader = loader;
         this.store = store;
         this.groups = parts.groups();
+        this.failoverReturn = new FailoverReturn(loader, router, records, databases.records());
         this.changes = new AutomaticChanges(loader, router);
         this.relocations = new Relocations(
                 loader::topology, databases, records, parts.locations(), parts.groups(), parts.loads(), changes);
@@ -59,6 +62,9 @@ public final class PlacementController implements AutoCloseable {
         if (!loader.waitingGroups().missingFrom(loader.topology()).isEmpty()) {
             // Only the nodes that have restored a group know of it, and they need not lead anything.
             tasks.runWhile("restored-groups", () -> true, _ -> groups.addRestored());
+        }
+        if (failoverReturn.hasWork()) {
+            tasks.runWhile("failover-return", () -> true, _ -> failoverReturn.step());
         }
         Optional<Replica> own =
                 store.replica(loader.topology().metadataGroup().id().toString()).filter(Replica::isLeader);
@@ -86,9 +92,12 @@ public final class PlacementController implements AutoCloseable {
         }
     }
 
-    /** The changes of placement that keep failing, for the doctor. */
+    /** The work that keeps failing, for the doctor. */
     public List<Finding> findings() {
-        return isLeading ? relocations.findings() : List.of();
+        return Stream.concat(
+                        failoverReturn.findings().stream(),
+                        isLeading ? relocations.findings().stream() : Stream.empty())
+                .toList();
     }
 
     @Override

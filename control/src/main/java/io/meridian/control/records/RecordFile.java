@@ -57,8 +57,12 @@ public final class RecordFile implements AutoCloseable {
     private boolean hasFailed;
 
     RecordFile(Path directory) {
+        this(directory, NAME);
+    }
+
+    RecordFile(Path directory, String name) {
         this.directory = directory;
-        this.path = directory.resolve(NAME);
+        this.path = directory.resolve(name);
     }
 
     /** Reads the intact part of the file as one complete update; empty if there is none. */
@@ -146,7 +150,7 @@ public final class RecordFile implements AutoCloseable {
             hasFailed = false;
             return;
         }
-        Path temporary = directory.resolve(NAME + ".new");
+        Path temporary = directory.resolve(path.getFileName() + ".new");
         try (FileChannel next = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteWriter out = new ByteWriter(1 << 16);

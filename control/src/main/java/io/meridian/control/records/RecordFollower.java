@@ -58,6 +58,7 @@ final class RecordFollower implements AutoCloseable {
     private final Runnable followSoon = thread.coalesced(this::follow, Duration.ZERO);
     private final Runnable followLater = thread.coalesced(this::follow, CATCH_UP_DELAY);
     private final RecordSaver saver;
+    private final LostRecords lost;
 
     // These are guarded by the monitor.
     private @Nullable GroupView watched;
@@ -75,7 +76,8 @@ final class RecordFollower implements AutoCloseable {
     private volatile boolean isAheadOfReplica;
 
     /** @param directory where the copy is saved */
-    RecordFollower(GroupCalls groups, RecordCache cache, Path directory) {
+    RecordFollower(GroupCalls groups, RecordCache cache, LostRecords lost, Path directory) {
+        this.lost = lost;
         this.groups = groups;
         this.cache = cache;
         this.saver = new RecordSaver(cache, directory);
@@ -231,6 +233,10 @@ final class RecordFollower implements AutoCloseable {
             boolean needsLeader = isNewest || (from > 0 && !first.timeline().equals(timeline));
             Fetched start = from == 0 ? first : fetchPage(0, needsLeader);
             update = fetchRest(start, start.page().revision(), true, needsLeader);
+        }
+        if (update.timeline().incarnation() == timeline.incarnation()
+                && update.timeline().epoch() != timeline.epoch()) {
+            lost.save(cache.complete(), update);
         }
         if (update.isComplete() || !update.entries().isEmpty()) {
             cache.apply(update);

@@ -50,6 +50,7 @@ public final class RecordStore implements AutoCloseable {
     private final GroupCalls groups;
     private final RecordCache cache;
     private final RecordFollower follower;
+    private final LostRecords lost;
 
     /** A change of one record: {@code before} is empty if it was added, and {@code after} if it was deleted. */
     public record Change(String key, Optional<StoredRecord> before, Optional<StoredRecord> after) {}
@@ -62,7 +63,19 @@ public final class RecordStore implements AutoCloseable {
     public RecordStore(GroupCalls groups, RecordCache cache, Path directory) {
         this.groups = groups;
         this.cache = cache;
-        this.follower = new RecordFollower(groups, cache, directory);
+        this.lost = new LostRecords(groups, directory);
+        this.follower = new RecordFollower(groups, cache, lost, directory);
+    }
+
+    public LostRecords lost() {
+        return lost;
+    }
+
+    /** Whether this node has records that a failover has lost, or has yet to find out. */
+    public boolean mayHaveLost() {
+        return (cache.revision() > 0
+                        && cache.timeline().epoch() != groups.metadataEpoch().getNumber())
+                || !lost.isEmpty();
     }
 
     /** Call about once a second, and after each topology change. Does not block. */

@@ -29,15 +29,17 @@ public final class ReplicaFolder {
     /** The file that a RocksDB log of release 8ceb6ca has in place of {@link SegmentLog#MANIFEST}. */
     public static final String EARLIER_LOG = "CURRENT";
 
+    // Two of the values in the file "replica".
+    public static final String GROUP = "group";
+    public static final String EPOCH = "epoch";
+
     private static final String CLUSTER = "cluster";
     private static final String NODE = "node";
-    private static final String GROUP = "group";
     private static final String REPLICA = "replica";
     private static final String STARTED = "started";
     private static final String VOTERS = "voters";
     private static final String KNOWN = "known";
     private static final String DIRECTORY_ID = "seat";
-    private static final String EPOCH = "epoch";
     private static final String BOOTSTRAP_TERM = "founding-term";
     /** The last indexes of the epochs that precede the replica's, each as {@code number:index}. */
     private static final String EARLIER_EPOCHS = "earlier-epochs";

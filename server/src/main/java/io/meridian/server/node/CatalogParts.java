@@ -84,6 +84,7 @@ public final class CatalogParts implements AutoCloseable {
     void start(OperationRegistry operations, Doctor doctor) {
         new AdoptOperation(databases, named -> Owners.require(named, accounts, records)).addTo(operations);
         doctor.check("databases", reconciler::findings);
+        records.lost().start();
         isStarted = true;
     }
 
@@ -99,6 +100,10 @@ public final class CatalogParts implements AutoCloseable {
             reconciler.tick();
             backups.ifPresent(DatabaseBackups::tick);
         }
+    }
+
+    Reconciler reconciler() {
+        return reconciler;
     }
 
     public GroupCalls groups() {

@@ -88,7 +88,6 @@ final class NodeReplicas {
                         .collect(Collectors.toMap(
                                 node -> node.id().name(), node -> node.region().name())),
                 config.raft().mayRelay());
-        long failedOver = topology.metadataGroup().lineage().getEpoch().getNumber();
         for (Replica replica : store.replicas()) {
             long since = replica.membership().lineage().getSince();
             if (topology.findGroup(GroupId.parse(replica.group()))
@@ -96,7 +95,7 @@ final class NodeReplicas {
                     .isEmpty()) {
                 listeners.forEach(listener -> listener.dropped(replica.group()));
                 byGroup.remove(replica.group());
-                store.drop(replica, failedOver);
+                store.drop(replica);
             }
         }
         for (Group group : topology.groups()) {
@@ -112,7 +111,7 @@ final class NodeReplicas {
                 if (byGroup.remove(members.group()) != null) {
                     listeners.forEach(listener -> listener.dropped(members.group()));
                 }
-                store.release(members, failedOver);
+                store.release(members, topology.metadataEpoch());
             } else if (running.isPresent()) {
                 running.get().members().setDesired(members, preferredLeader(group, topology));
             } else {

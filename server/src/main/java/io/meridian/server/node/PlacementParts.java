@@ -2,6 +2,7 @@
 package io.meridian.server.node;
 
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.controller.ForgottenGroups;
 import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.controller.MetadataLoader;
 import io.meridian.control.controller.OnDemandGroups;
@@ -37,6 +38,7 @@ public final class PlacementParts implements AutoCloseable {
                 catalog.records(),
                 new PlacementController.Parts(groups, loads, removals, locations),
                 config.placement().emptyGroupTimeout());
+        catalog.reconciler().awaitReturns(new ForgottenGroups(metadata)::haveAllReturned);
         databases.allocator(new Allocator(groups, loads, catalog.records()));
     }
 

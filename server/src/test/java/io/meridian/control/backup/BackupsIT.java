@@ -80,14 +80,14 @@ final class BackupsIT {
             other = store.start(withoutLeader("other/0"));
             Await.until("the polling thread is blocked", BackupsIT::isWatchWaitingForThisThread);
             remote.meters().removeGroup("again/0");
-            store.drop(again, 0);
+            store.drop(again);
             again = store.start(withoutLeader("again/0"));
             assertThat(hasMetrics("again/0")).isFalse();
         }
 
         Await.until("the recreated group has metrics", () -> hasMetrics("again/0"));
-        store.drop(again, 0);
-        store.drop(other, 0);
+        store.drop(again);
+        store.drop(other);
     }
 
     private static Membership withoutLeader(String group) {

@@ -193,6 +193,8 @@ final class CatalogRecoveryIT {
                     .containsExactly("renamed", after.created().name(), "created");
             assertThat(awaitReply(tenants, "eu-1", rival, "GET name")).isEqualTo(rival.name());
 
+            // Until then, ap may have databases that no other region knows.
+            cluster.start("ap-1");
             Await.until(
                     "a deleted database is known not to exist",
                     () -> catchThrowableOfType(

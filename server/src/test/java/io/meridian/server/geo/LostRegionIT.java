@@ -208,12 +208,10 @@ final class LostRegionIT {
                         .content()
                         .isEqualTo("*2\r\n$4\r\nINCR\r\n$4\r\nlost\r\n");
             }
-            assertThat(store.resolve("kept")).isDirectoryContaining("glob:**/ap-1-*");
             Await.until(
-                    "the doctor reports the lost writes and the kept replica",
-                    () -> operator.post("eu-1", "doctor")
-                            .body()
-                            .matches("(?s).*store/lost.*store/kept.*|.*store/kept.*store/lost.*"));
+                    "the group that ap added is adopted",
+                    () -> cluster.node("eu-1").store().replica("ap/1").isPresent());
+            assertThat(operator.post("eu-1", "doctor").body()).contains("store/lost");
         }
     }
 

@@ -87,6 +87,9 @@ public final class DatabaseBackups implements AutoCloseable {
                 Math.clamp(days, 1, DAILY_KEPT_MAX));
         this.jobs = new BackupJobs(context, tickSoon);
         node.databases().beforeDrop(this::deleteAll);
+        node.databases()
+                .protectBackups(database ->
+                        list(database).stream().anyMatch(backup -> backup.getState() == BackupRecord.State.COMPLETED));
         node.records().onChange(_ -> {
             if (!context.lists().unfinished().isEmpty()) {
                 tick();

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.meridian.control.common.ControlException;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.NodeId;
+import io.meridian.server.node.StartException;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
+import io.meridian.server.testing.Placements;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.store.Replica;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Region ap, which has the metadata group, changes the cluster while eu is down. Then ap is lost, eu fails it over
+ * without knowing of those changes, and ap returns.
+ */
+// Each test starts its own cluster, with the number of nodes that it needs.
+@SuppressWarnings("NullAway.Init")
+final class ForgottenGroupsIT {
+    @TempDir
+    private Path folder;
+
+    private LocalCluster cluster;
+    private Operator operator;
+    private Tenants tenants;
+    private Placements inAp;
+
+    private void startCluster(int nodesPerRegion) throws StartException {
+        cluster = LocalCluster.start(
+                new ClusterPlan(List.of("ap", "eu"), nodesPerRegion, 0, "")
+                        .with("raft: {election: 700ms}")
+                        .with(Tenants.TOKEN_KEY),
+                folder);
+        operator = new Operator(cluster);
+        tenants = new Tenants(cluster);
+        inAp = new Placements(cluster, "ap-1");
+        // A group without a leader would hold every change back.
+        operator.runUntilDone("ap-1", "switch-over?from=eu&to=ap&run=0");
+    }
+
+    @AfterEach
+    void stopCluster() {
+        operator.close();
+        cluster.close();
+    }
+
+    private void start(String region) throws StartException {
+        for (String node : cluster.plan().nodesOf(region)) {
+            cluster.start(node);
+        }
+    }
+
+    private void stopEu() {
+        for (Replica learner : cluster.node("eu-1").store().replicas()) {
+            long index = cluster.node("ap-1")
+                    .store()
+                    .replica(learner.group())
+                    .orElseThrow()
+                    .appliedIndex();
+            Await.until("eu has all of " + learner.group(), () -> learner.appliedIndex() >= index);
+        }
+        cluster.plan().nodesOf("eu").forEach(cluster::stop);
+    }
+
+    private void failOverToEu() throws StartException {
+        cluster.kill(cluster.plan().nodesOf("ap").toArray(String[]::new));
+        start("eu");
+        operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+    }
+
+    /** Repeats a command until it has this reply. */
+    private void await(String node, Tenant tenant, String line, String expected) {
+        AtomicReference<String> reply = new AtomicReference<>("");
+        Await.until(() -> line + " in " + tenant.name() + " is " + expected + ", not " + reply.get(), () -> {
+            try (Client client = tenants.client(node, tenant)) {
+                client.run("MERIDIAN CONSISTENCY linearizable");
+                reply.set(client.run(line));
+            } catch (RuntimeException | AssertionError refused) {
+                reply.set(refused.toString());
+            }
+            return reply.get().equals(expected);
+        });
+    }
+
+    private String makeDedicated(Tenant tenant) {
+        String before = inAp.groupOf(tenant);
+        inAp.change(tenant, placement -> placement.setDedicated(true));
+        Await.until(tenant.name() + " has moved", () -> !inAp.groupOf(tenant).equals(before));
+        var _ = inAp.awaitPlaced(tenant);
+        return inAp.groupOf(tenant);
+    }
+
+    private void awaitReplayed(Tenant tenant, String line, String expected) {
+        AtomicInteger run = new AtomicInteger();
+        Await.until("the lost writes of " + tenant.name() + " are replayed", () -> {
+            if (operator.post("ap-1", "replay-lost?run=" + run).statusCode() != 202) {
+                run.incrementAndGet();
+            }
+            try (Client client = tenants.client("eu-1", tenant)) {
+                return client.run(line).equals(expected);
+            }
+        });
+    }
+
+    @Test
+    void groupsThatOnlyTheLostRegionKnewAreAdopted() throws Exception {
+        startCluster(1);
+        assertThatGroupsAreAdopted();
+    }
+
+    @Test
+    @Tag("long")
+    void groupsOfThreeVotersAreAdopted() throws Exception {
+        startCluster(3);
+        assertThatGroupsAreAdopted();
+    }
+
+    private void assertThatGroupsAreAdopted() throws StartException {
+        Tenant moved = inAp.create("moved", "ap");
+        await("ap-1", moved, "SET before 1", "OK");
+        String oldGroup = inAp.groupOf(moved);
+        stopEu();
+        var _ = makeDedicated(moved);
+        await("ap-1", moved, "SET during 1", "OK");
+        Tenant created = inAp.createDedicated("created", "ap");
+        await("ap-1", created, "SET during 1", "OK");
+        Await.until(
+                "the old keys stay while no other region knows the new group",
+                () -> operator.post("ap-1", "doctor")
+                        .body()
+                        .contains("group " + oldGroup + " keeps the old keys of database " + moved.name()));
+
+        failOverToEu();
+        start("ap");
+
+        await("eu-1", moved, "EXISTS before during", "2");
+        await("eu-1", created, "GET during", "1");
+        await("ap-1", created, "SET after 1", "OK");
+        assertThat(folder.resolve("ap-1/store/kept")).doesNotExist();
+        // Once it is empty, the old group is removed like any other, and its files are deleted.
+        tenants.on("eu-1").delete(created.uuid());
+        String dedicated = created.record().getFirstGroup();
+        new Placements(cluster, "eu-1").awaitRemoved(dedicated);
+        Await.until(
+                "its files are deleted",
+                () -> List.of(folder.resolve("ap-1/store/groups").toFile().list()).stream()
+                        .noneMatch(name -> name.startsWith("g-" + dedicated.replace("/", "_002f") + "_")));
+        assertThat(folder.resolve("ap-1/store/kept")).doesNotExist();
+    }
+
+    @Test
+    @Tag("long")
+    void aDatabaseThatContinuedAfterTheFailoverKeepsItsWritesAndGetsTheLostOnesByReplay() throws Exception {
+        startCluster(1);
+        Tenant blog = inAp.create("blog", "ap", "eu");
+        await("ap-1", blog, "SET count 1", "OK");
+        stopEu();
+        await("ap-1", blog, "INCRBY count 10", "11");
+        String forgotten = makeDedicated(blog);
+        await("ap-1", blog, "INCRBY count 100", "111");
+        failOverToEu();
+        await("eu-1", blog, "INCRBY count 1000", "1001");
+
+        start("ap");
+
+        Await.until(
+                "the group is adopted",
+                () -> cluster.node("eu-1")
+                        .topology()
+                        .findGroup(GroupId.parse(forgotten))
+                        .isPresent());
+        awaitReplayed(blog, "GET count", "1111");
+        var _ = new Placements(cluster, "eu-1").awaitPlaced(blog);
+        await("ap-1", blog, "GET count", "1111");
+    }
+
+    @Test
+    @Tag("long")
+    void aDatabaseThatWasCreatedInAFailedOverGroupReturnsUnlessItWasDeleted() throws Exception {
+        startCluster(1);
+        Tenant deleted = inAp.create("deleted", "ap", "eu");
+        stopEu();
+        Tenant created = inAp.create("created", "ap", "eu");
+        await("ap-1", created, "SET during 1", "OK");
+        failOverToEu();
+        assertThat(failureOfDeleting(deleted)).isEqualTo(ControlException.Kind.UNKNOWN);
+        Await.until(
+                "the deletion is complete", () -> tenants.on("eu-1").records().isGone(deleted.id()));
+        // "Not found" would confirm a deletion.
+        assertThat(failureOfDeleting(created)).isEqualTo(ControlException.Kind.UNAVAILABLE);
+
+        start("ap");
+
+        tenants.awaitServed("eu-1", created);
+        awaitReplayed(created, "GET during", "1");
+        Await.until("all records are known", () -> failureOfDeleting(deleted) == ControlException.Kind.NOT_FOUND);
+        assertThat(tenants.knowsToken("eu-1", deleted.token())).isFalse();
+    }
+
+    private ControlException.Kind failureOfDeleting(Tenant tenant) {
+        return catchThrowableOfType(
+                        ControlException.class, () -> tenants.on("eu-1").delete(tenant.uuid()))
+                .kind();
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeThatOnlyTheLostRegionKnewReturnsWithItsGroup() throws Exception {
+        startCluster(1);
+        Tenant shop = inAp.createDedicated("shop", "ap");
+        await("ap-1", shop, "SET cart:1 full", "OK");
+        stopEu();
+        cluster.startNew(false, "ap-2");
+        operator.runUntilDone("ap-1", "add-node?name=ap-2&region=ap&run=2&peer=" + cluster.peer("ap-2"));
+        assertThat(inAp.create("other", "ap").record().getFirstGroup()).isEqualTo("ap/2");
+        operator.runUntilDone("ap-1", "place-prefix?name=" + shop.name() + "&prefix=cart:&to=ap/2&run=4");
+        await("ap-1", shop, "SET cart:2 empty", "OK");
+        cluster.kill("ap-2");
+        failOverToEu();
+
+        cluster.start("ap-2");
+        start("ap");
+
+        await("eu-1", shop, "EXISTS cart:1 cart:2", "2");
+        assertThat(cluster.node("eu-1").topology().group(GroupId.parse("ap/2")).voters())
+                .containsExactlyInAnyOrder(new NodeId("ap-1"), new NodeId("ap-2"));
+    }
+}

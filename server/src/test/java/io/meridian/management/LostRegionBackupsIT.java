@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What becomes of a database's backups when a region is lost. Region ap has the metadata group. */
+final class LostRegionBackupsIT {
+    @TempDir
+    private Path folder;
+
+    private ClusterPlan plan() throws IOException {
+        return new ClusterPlan(List.of("ap", "eu"), 1, 0, "")
+                // Operator sends the token "none".
+                .with(ManagementClient.SETTINGS.replace("root-key", "none"))
+                .with("raft: {election: 700ms}")
+                .with("backup: {folder: " + Files.createDirectory(folder.resolve("saved")) + "}");
+    }
+
+    private static BackedUpDatabase create(LocalCluster cluster, String label, String placement) {
+        ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+        JsonNode created = alice.post("/v2/redis/database", "{'name':'" + label + "'," + placement + "}")
+                .ok();
+        return new BackedUpDatabase(cluster, alice, created);
+    }
+
+    private static ManagementClient.Answer deleteBackup(BackedUpDatabase database, String backup) {
+        return database.owner().delete(BackedUpDatabase.BASE + "delete-backup/" + database.uuid() + "/" + backup);
+    }
+
+    @Test
+    void aDeleteDoesNotTakeTheLastCopyWithIt() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(plan(), folder)) {
+            BackedUpDatabase notes = create(cluster, "notes", "'primary_region':'eu'");
+            var _ = notes.run("eu-1", "SET k v");
+            String backup = notes.backUp("only");
+            String path = ManagementClient.pathOf(notes.created());
+            cluster.kill("eu-1");
+
+            notes.owner().delete(path).fails(409, "its backups may be its only copy");
+
+            BackedUpDatabase copy = create(cluster, "copy", "'primary_region':'ap'");
+            copy.restore(backup);
+            assertThat(copy.run("ap-1", "GET k")).containsExactly("v");
+            var _ = deleteBackup(notes, backup).ok();
+            notes.owner().delete(path).fails(504, "no longer accepts clients");
+        }
+    }
+}
