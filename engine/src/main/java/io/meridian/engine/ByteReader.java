@@ -4,6 +4,8 @@ package io.meridian.engine;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Iterator;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ public final class ByteReader {
     private @Nullable Bytes next;
     private @Nullable Supplier<@Nullable Bytes> following;
 
+    private long chunkedCountMax = Integer.MAX_VALUE;
+
     public ByteReader(Bytes bytes) {
         begin(bytes);
     }
@@ -34,6 +38,15 @@ public final class ByteReader {
     public ByteReader(Bytes first, Supplier<@Nullable Bytes> following) {
         begin(first);
         this.following = following;
+    }
+
+    /** Reads chunks as one input. They need not be trusted: no length or count may exceed their total size. */
+    public static ByteReader ofChunks(List<Bytes> chunks) {
+        Iterator<Bytes> left = chunks.iterator();
+        ByteReader reader = new ByteReader(Bytes.EMPTY, () -> left.hasNext() ? left.next() : null);
+        long total = chunks.stream().mapToLong(Bytes::length).sum();
+        reader.chunkedCountMax = Math.min(total, Integer.MAX_VALUE - Long.BYTES);
+        return reader;
     }
 
     private void begin(Bytes chunk) {
@@ -95,7 +108,7 @@ public final class ByteReader {
 
     /** Validates a count that the caller has read in another format. */
     public int count(long value) {
-        if (value < 0 || value > (following == null ? remaining() : Integer.MAX_VALUE)) {
+        if (value < 0 || value > (following == null ? remaining() : chunkedCountMax)) {
             throw new CorruptBytesException("invalid count " + value + " with " + remaining() + " bytes left");
         }
         return (int) value;

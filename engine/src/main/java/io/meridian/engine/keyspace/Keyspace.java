@@ -166,6 +166,9 @@ public interface Keyspace extends KeyspaceView {
     /** The steps that open and drop managed databases, and change the cluster's records. */
     DatabaseSteps databaseSteps();
 
+    /** Whether the current command is one that an import or a restore carries. */
+    boolean isImporting();
+
     /** Removes the database's functions and all keys but its secrets, without waking it, and ends any import. */
     void clearForRestore();
 

@@ -307,6 +307,11 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     }
 
     @Override
+    public boolean isImporting() {
+        return keys.suspendsExpiry();
+    }
+
+    @Override
     public void clearForRestore() {
         HiddenKeys.keepingSecrets(
                 keys, database, version, nowMillis(), () -> keys.flushes().clearAll(database));

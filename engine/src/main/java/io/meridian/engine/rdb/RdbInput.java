@@ -8,6 +8,8 @@ import io.meridian.engine.CorruptBytesException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streams through an RDB file of any length, computes its checksum, and captures selected bytes for an
@@ -36,6 +38,8 @@ public final class RdbInput {
     private final ByteWriter captured = new ByteWriter(BUFFER_BYTES);
     private long consumedBytes;
     private long expandedBytes;
+    private @Nullable Consumer<Bytes> overflow;
+    private long overflowsAfterBytes;
 
     /** @param capturedBytesMax the capture limit; further bytes are only counted */
     public RdbInput(InputStream in, int capturedBytesMax) {
@@ -68,6 +72,18 @@ public final class RdbInput {
         captured.clear();
         consumedBytes = 0;
         expandedBytes = 0;
+        overflow = null;
+    }
+
+    /**
+     * Lets the current capture have any length: once more than {@code afterBytes} were read, the captured bytes are
+     * handed over from time to time, and {@link #captured} has only the rest.
+     *
+     * @param to its argument is valid only during the call; null ends the overflow
+     */
+    public void overflowTo(@Nullable Consumer<Bytes> to, long afterBytes) {
+        overflow = to;
+        overflowsAfterBytes = afterBytes;
     }
 
     /** The bytes read since {@link #startCapture}, complete only if {@link #fits}; the caller may append to them. */
@@ -182,7 +198,11 @@ public final class RdbInput {
             }
             int some = (int) Math.min(left, end - at);
             consumedBytes += some;
-            if (fits()) {
+            if (overflow != null && consumedBytes > overflowsAfterBytes && captured.length() >= BUFFER_BYTES) {
+                overflow.accept(captured.toBytes());
+                captured.clear();
+            }
+            if (overflow != null || fits()) {
                 captured.raw(buffer, at, some);
             }
             at += some;

@@ -15,10 +15,12 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.family.list.ListValue;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ArgReader;
@@ -28,6 +30,7 @@ import io.meridian.engine.rdb.RdbReader;
 import io.meridian.engine.rdb.RdbWriter;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -48,6 +51,9 @@ public final class DumpCommands {
 
     /** The approximate size of an element, for estimating element counts from byte sizes. */
     private static final int ELEMENT_BYTES = 16;
+
+    /** The heap that a reference to one part of a large value takes. */
+    private static final int PART_OVERHEAD_BYTES = 32;
 
     private static final Reply.Failure TOO_LONG =
             new Reply.Failure("ERR the payload would take more than 64 MiB: copy the value in parts");
@@ -99,9 +105,10 @@ public final class DumpCommands {
             if (millis < 0) {
                 throw new CommandException(NEGATIVE_TTL);
             }
-            int workUnits = payload.length() / ELEMENT_BYTES;
-            keys.chargeWork(workUnits);
-            Value value = keys.prepare(workUnits, () -> value(payload, keys, at.seed()));
+            boolean mayBeLarge = keys.isImporting() && keys.featureLevel() >= FeatureLevels.LEVEL_4;
+            Value value = mayBeLarge && payload.isEmpty()
+                    ? valueOfParts(key, keys, at.seed())
+                    : value(payload, mayBeLarge, keys, at.seed());
             keys.reserve(value.memoryBytes());
             long expiryMillis = millis == 0 ? Keyspace.NEVER : expiry.expiryMillis(millis, keys, "RESTORE");
             keys.put(key, value, expiryMillis);
@@ -109,9 +116,35 @@ public final class DumpCommands {
         };
     }
 
-    private static Value value(Bytes payload, Keyspace keys, long seed) {
-        Bytes content = Payload.open(payload).orElseThrow(() -> new CommandException(WRONG_CHECKSUM));
-        RdbReader in = new RdbReader(new ByteReader(content), new DecodeLimits(keys::checkAvailable, content.length()));
+    private static Value value(Bytes payload, boolean mayBeLarge, Keyspace keys, long seed) {
+        int workUnits = payload.length() / ELEMENT_BYTES;
+        keys.chargeWork(workUnits);
+        return keys.prepare(workUnits, () -> {
+            Bytes content = Payload.open(payload).orElseThrow(() -> new CommandException(WRONG_CHECKSUM));
+            DecodeLimits limits = new DecodeLimits(keys::checkAvailable, content.length(), mayBeLarge);
+            return decode(new RdbReader(new ByteReader(content), limits), keys, seed);
+        });
+    }
+
+    /**
+     * Decodes a value that is too large for one command. {@link RdbImport} has pushed its encoding, in parts and
+     * without a version or a checksum, to a list under the value's own key.
+     */
+    private static Value valueOfParts(Bytes key, Keyspace keys, long seed) {
+        ListValue list = keys.find(key, ListValue.class).orElseThrow(() -> new CommandException(BAD_FORMAT));
+        keys.chargeWork(list.memoryBytes() / ELEMENT_BYTES);
+        // Covers the joining of a long string, and the references to many short parts.
+        keys.checkAvailable(list.memoryBytes() + list.size() * PART_OVERHEAD_BYTES);
+        List<Bytes> parts = new ArrayList<>();
+        list.forEach(0, list.size(), parts::add);
+        long bytes = parts.stream().mapToLong(Bytes::length).sum();
+        return decode(
+                new RdbReader(ByteReader.ofChunks(parts), new DecodeLimits(keys::checkAvailable, bytes, true)),
+                keys,
+                seed);
+    }
+
+    private static Value decode(RdbReader in, Keyspace keys, long seed) {
         try {
             return RdbValues.read(in, keys, seed);
         } catch (CorruptBytesException _) {
@@ -123,11 +156,12 @@ public final class DumpCommands {
      * Rejects a payload that expands too much while it is being decoded.
      *
      * @param memory receives the value's expected size in bytes, and may reject it too
+     * @param mayBeLarge whether only the memory limits the expansion, as the field names of a long stream may need
      */
-    record DecodeLimits(LongConsumer memory, int payloadBytes) implements RdbReader.MemoryGuard {
+    record DecodeLimits(LongConsumer memory, long payloadBytes, boolean mayBeLarge) implements RdbReader.MemoryGuard {
         @Override
         public void expands(long bytes) {
-            if (bytes > EXPANDED_MAX) {
+            if (bytes > EXPANDED_MAX && !mayBeLarge) {
                 throw new CommandException(TOO_LARGE);
             }
             memory.accept(bytes);

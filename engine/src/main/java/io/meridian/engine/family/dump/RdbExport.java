@@ -5,6 +5,8 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.apply.DatabaseCursor;
+import io.meridian.engine.family.json.document.JsonValue;
+import io.meridian.engine.family.json.document.RdbJson;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ExpiryOption;
 import io.meridian.engine.ordered.HiddenKeyspace;
@@ -146,7 +148,11 @@ public final class RdbExport {
             rdb.millis(ExpiryOption.unixMillis(expiryMillis, times));
         }
         rdb.nextKey(key);
-        version = Math.max(version, RdbValues.write(rdb, value, times));
+        if (value instanceof JsonValue document) {
+            RdbJson.writeUnbounded(rdb, document);
+        } else {
+            version = Math.max(version, RdbValues.write(rdb, value, times));
+        }
         keys++;
     }
 

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts an RDB file into the commands that load its keys and functions into a database. Holds at most one value in
- * memory. Most values become a RESTORE; large collections become many commands that each add some elements.
+ * memory. Most values become a RESTORE; large collections become many commands that each add some elements. Any
+ * other value that exceeds the command limit is pushed in parts to a list, which a RESTORE without a payload decodes.
  */
 public final class RdbImport {
     private static final Pattern HEADER = Pattern.compile("REDIS(00(?:0[1-9]|1[0-4]))|VALKEY080");
@@ -40,6 +41,12 @@ public final class RdbImport {
 
     /** Larger collections are split into parts, so that none exceeds RESTORE's element limit. */
     private static final int PART_BYTES = 1 << 20;
+
+    /** The parts of a value that cannot be split into elements are small enough to be ordinary objects for G1. */
+    private static final int RAW_PART_BYTES = 128 << 10;
+
+    /** Each part of a hidden value copies the earlier ones, so there should be few. */
+    private static final int HIDDEN_PART_BYTES = 16 << 20;
 
     /** An upper bound on a command's size beyond its key and value. */
     private static final int LINE_BYTES = 128;
@@ -60,6 +67,7 @@ public final class RdbImport {
 
     private static final Bytes LONG_KEY = Bytes.of("(key too long to show)");
     private static final Bytes RESTORE = Bytes.of("RESTORE");
+    private static final Bytes RPUSH = Bytes.of("RPUSH");
     private static final Bytes REPLACE = Bytes.of("REPLACE");
     private static final Bytes ABSTTL = Bytes.of("ABSTTL");
 
@@ -90,6 +98,9 @@ public final class RdbImport {
 
         /** Receives a hidden key, which only the backup of a database has. */
         default void hidden(Bytes key, Bytes value) throws IOException {}
+
+        /** Receives the next part of the last hidden key's value, if that exceeds the command limit. */
+        default void moreOfHidden(Bytes key, Bytes part) {}
 
         /** The reason why this FUNCTION LOAD would fail, in which case the library is skipped. */
         default Optional<String> libraryError(List<Bytes> args) {
@@ -199,30 +210,57 @@ public final class RdbImport {
 
     private void readAuxField() throws IOException {
         Bytes name = in.string().orElse(Bytes.EMPTY);
+        if (name.equals(Bytes.of(RdbExport.HIDDEN_FIELD))) {
+            readHidden();
+            return;
+        }
         Bytes value = in.string().orElse(Bytes.EMPTY);
         if (name.isWord("REPL-STREAM-DB")) {
             streamDatabase = Math.clamp(Numbers.asLong(value).orElse(0), 0, Integer.MAX_VALUE);
-        } else if (name.equals(Bytes.of(RdbExport.HIDDEN_FIELD))) {
-            readHidden(value);
         }
     }
 
-    private void readHidden(Bytes field) throws IOException {
+    /** Reads the value of an {@link RdbExport#HIDDEN_FIELD}, which is never compressed. */
+    private void readHidden() throws IOException {
         Bytes name = Bytes.of("(a part of the queue or the topics)");
-        if (field.isEmpty() || field.length() > lineBytesMax - LINE_BYTES) {
-            receiver.skipped(0, name, tooLong(in.decompressedBytes()));
-            return;
-        }
-        ByteReader parts = new ByteReader(field);
-        if (parts.varint() > check.groupLevel()) {
+        long length = in.count();
+        boolean fits = length <= lineBytesMax - LINE_BYTES;
+        int partBytes = Math.min(HIDDEN_PART_BYTES, lineBytesMax / 2);
+        Bytes first = readRaw(fits ? length : partBytes);
+        long left = length - first.length();
+        ByteReader head = new ByteReader(first);
+        if (head.varint() > check.groupLevel()) {
             receiver.skipped(0, name, "a newer version of Meridian has written the queue or the topics");
+        } else if (!fits && !check.allowsLargeValues()) {
+            receiver.skipped(0, name, tooLong(length));
         } else {
-            receiver.hidden(parts.bytes(), parts.bytes());
+            Bytes key = head.bytes().copy();
+            if (head.varint() != head.remaining() + left) {
+                throw new CorruptBytesException("a hidden value has the wrong length");
+            }
+            receiver.hidden(
+                    key,
+                    first.slice(first.length() - head.remaining(), first.length())
+                            .copy());
+            while (left > 0) {
+                Bytes part = readRaw(Math.min(left, partBytes));
+                left -= part.length();
+                receiver.moreOfHidden(key, part);
+            }
         }
+        in.skip(left);
+    }
+
+    /** The next bytes, which are valid until the next read. */
+    private Bytes readRaw(long length) throws IOException {
+        in.startCapture();
+        in.skip(length);
+        return in.captured().toBytes();
     }
 
     private void readModuleAux() throws IOException {
-        String module = moduleName(skipModule());
+        String module = moduleName(in.number());
+        skipModuleData();
         // Bounded because a corrupt file could name any number of modules.
         if (modules.size() < Byte.MAX_VALUE) {
             modules.add(module);
@@ -295,6 +333,7 @@ public final class RdbImport {
         // Why the key is skipped; empty if it is not. Its value is read to the end either way.
         private String problem;
         private boolean isEmpty;
+        private boolean hasRawParts;
         private @Nullable CollectionSplitter parts;
 
         Key(RdbType type, Bytes key, String problem) {
@@ -307,6 +346,7 @@ public final class RdbImport {
         void read() throws IOException {
             in.startCapture();
             new RdbWriter(in.captured()).type(type);
+            in.overflowTo(check.allowsLargeValues() ? this::addRawParts : null, valueBytesMax);
             switch (type) {
                 case STRING,
                         HASH_ZIPMAP,
@@ -338,10 +378,11 @@ public final class RdbImport {
         }
 
         private void readModule() throws IOException {
-            long module = skipModule();
+            long module = in.number();
             if (module != RdbJson.MODULE) {
                 skip("it is a value of the module " + moduleName(module));
             }
+            skipModuleData();
         }
 
         private void skip(String reason) {
@@ -349,25 +390,50 @@ public final class RdbImport {
         }
 
         private void restore() {
-            if (in.consumedBytes() > valueBytesMax) {
+            boolean fits = in.consumedBytes() <= valueBytesMax;
+            if (!fits && !check.allowsLargeValues()) {
                 skip(tooLong(in.consumedBytes()));
             } else if (type == RdbType.STRING && in.decompressedBytes() > StringValue.BYTES_MAX + LINE_BYTES) {
                 skip("it exceeds the string limit of 64 MiB");
+            } else if (type == RdbType.MODULE && in.decompressedBytes() > Integer.MAX_VALUE - LINE_BYTES) {
+                skip("the text of a JSON document must be shorter than 2 GiB");
             }
-            if (problem.isEmpty()) {
+            // A value in parts is never in memory here, so only the group can decode it.
+            if (problem.isEmpty() && fits) {
                 check.error(in.captured().toBytes()).ifPresent(this::skip);
             }
             if (problem.isEmpty()) {
-                Payload.seal(in.captured(), PAYLOAD_VERSION);
+                if (fits) {
+                    Payload.seal(in.captured(), PAYLOAD_VERSION);
+                } else {
+                    addRawParts(in.captured().toBytes());
+                }
+                Bytes payload = fits ? in.captured().toBytes() : Bytes.EMPTY;
                 Bytes expiry = Numbers.format(expiryMillis == NO_EXPIRY ? 0 : expiryMillis);
-                receiver.line(
-                        (int) number,
-                        List.of(RESTORE, key, expiry, in.captured().toBytes(), REPLACE, ABSTTL));
+                receiver.line((int) number, List.of(RESTORE, key, expiry, payload, REPLACE, ABSTTL));
+            } else if (hasRawParts) {
+                remove();
+            }
+        }
+
+        private void addRawParts(Bytes encoded) {
+            if (!problem.isEmpty()) {
+                return;
+            }
+            if (!hasRawParts) {
+                hasRawParts = true;
+                remove();
+            }
+            int partBytes = Math.min(RAW_PART_BYTES, lineBytesMax / 4);
+            for (int from = 0; from < encoded.length(); from += partBytes) {
+                Bytes part = encoded.slice(from, Math.min(encoded.length(), from + partBytes));
+                receiver.line((int) number, List.of(RPUSH, key, part));
             }
         }
 
         /** @param earliestMillis the base that field expiry times are relative to */
         private void readElements(Encoding form, long earliestMillis) throws IOException {
+            in.overflowTo(null, 0);
             long count = in.count();
             // Old servers wrote empty collections, and Redis skips them too.
             isEmpty = count == 0;
@@ -454,9 +520,8 @@ public final class RdbImport {
         }
     }
 
-    /** Skips over a module's data, and returns the module's ID (rdb.c, rdbLoadCheckModuleValue). */
-    private long skipModule() throws IOException {
-        long module = in.number();
+    /** Skips over the data that follows a module's ID (rdb.c, rdbLoadCheckModuleValue). */
+    private void skipModuleData() throws IOException {
         for (long kind = in.count(); kind != 0; kind = in.count()) {
             switch (Math.clamp(kind, 0, Integer.MAX_VALUE)) {
                 case 1, 2 -> in.skipNumbers(1);
@@ -466,7 +531,6 @@ public final class RdbImport {
                 default -> throw new CorruptBytesException("its module data has unknown opcode " + kind);
             }
         }
-        return module;
     }
 
     /** The name encoded in a module ID: nine 6-bit characters, followed by a 10-bit version. */

@@ -5,6 +5,8 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Reply;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.rdb.RdbReader;
@@ -12,14 +14,25 @@ import java.util.Optional;
 
 /** Decodes a value as RESTORE does, so that an import detects a bad value before it changes anything. */
 public final class ValueCheck {
+    private static final Reply.Failure TOO_LARGE = new Reply.Failure(
+            "ERR its value is too large to validate; give the import more heap with MERIDIAN_JAVA_OPTS=-Xmx2g");
+
     private final KeyspaceView keys;
     private final long memoryBytesMax;
+
+    private final boolean acceptsUnchecked;
 
     /**
      * @param groupLevel the feature level of the group that will restore the values
      * @param memoryBytesMax the heap that one decoded value may use in this process
      */
     public ValueCheck(int groupLevel, long memoryBytesMax) {
+        this(groupLevel, memoryBytesMax, false);
+    }
+
+    /** @param acceptsUnchecked whether a value that needs more heap passes, because a checksum already covers it */
+    public ValueCheck(int groupLevel, long memoryBytesMax, boolean acceptsUnchecked) {
+        this.acceptsUnchecked = acceptsUnchecked;
         GroupKeys group = new GroupKeys(0);
         group.featureLevel(groupLevel);
         // At time 0 no hash field has expired, which matches how imported commands run.
@@ -31,16 +44,24 @@ public final class ValueCheck {
         return keys.featureLevel();
     }
 
+    /** Whether the group takes values of any size, if necessary in parts. */
+    boolean allowsLargeValues() {
+        return groupLevel() >= FeatureLevels.LEVEL_4;
+    }
+
     /** The reason why RESTORE would reject this type and value; empty if it would accept them. */
     Optional<String> error(Bytes content) {
         try {
-            RdbReader.MemoryGuard limits = new DumpCommands.DecodeLimits(this::checkFits, content.length());
+            RdbReader.MemoryGuard limits =
+                    new DumpCommands.DecodeLimits(this::checkFits, content.length(), allowsLargeValues());
             var _ = RdbValues.read(new RdbReader(new ByteReader(content), limits), keys, 0);
             return Optional.empty();
         } catch (CorruptBytesException corrupt) {
             return Optional.of(invalid(corrupt));
         } catch (CommandException rejected) {
-            return Optional.of(rejected.reply().line());
+            return acceptsUnchecked && rejected.reply().equals(TOO_LARGE)
+                    ? Optional.empty()
+                    : Optional.of(rejected.reply().line());
         }
     }
 
@@ -50,8 +71,7 @@ public final class ValueCheck {
 
     private void checkFits(long bytes) {
         if (bytes > memoryBytesMax) {
-            throw new CommandException("ERR its value is too large to validate; give the import more heap with "
-                    + "MERIDIAN_JAVA_OPTS=-Xmx2g");
+            throw new CommandException(TOO_LARGE);
         }
     }
 }

@@ -44,6 +44,7 @@ class RdbFilesTest {
     private final RedisCli redis = new RedisCli();
     private final List<String> commands = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
+    private int imports;
 
     private Contents read(byte[] file, int lineBytesMax) throws IOException {
         RdbImport.Receiver receiver = new RdbImport.Receiver() {
@@ -51,6 +52,10 @@ class RdbFilesTest {
             public void line(int number, List<Bytes> arguments) {
                 assertThat(ImportBatch.bytesOf(arguments)).isLessThanOrEqualTo(lineBytesMax);
                 commands.add(arguments.getFirst().toString());
+                if (arguments.getFirst().isWord("RESTORE") && arguments.get(3).isEmpty()) {
+                    assertThat(imported(number, arguments)).isEqualTo(Reply.Int.of(1));
+                    return;
+                }
                 redis.run("SELECT " + number);
                 assertThat(redis.reply(arguments)).isNotInstanceOf(Reply.Failure.class);
                 redis.run("SELECT 0");
@@ -62,6 +67,18 @@ class RdbFilesTest {
             }
         };
         return new RdbImport(new ByteArrayInputStream(file), lineBytesMax, receiver).read();
+    }
+
+    /** Runs one command as an import of its own. */
+    private Reply imported(int number, List<Bytes> arguments) {
+        ByteWriter batch = new ByteWriter(64);
+        ImportBatch.write(batch, number, arguments);
+        String id = Integer.toString(++imports);
+        redis.run("MERIDIAN IMPORT-BEGIN " + id + " MERGE").is(Reply.OK);
+        Reply reply = redis.reply(
+                List.of(Bytes.of("MERIDIAN"), Bytes.of("IMPORT"), Bytes.of(id), Bytes.of("0"), batch.toBytes()));
+        redis.run("MERIDIAN IMPORT-END " + id);
+        return reply;
     }
 
     /** A file with this header and these records, without a checksum. */
@@ -145,6 +162,39 @@ class RdbFilesTest {
                 redis.run("EXISTS k").is(0);
             }
         }
+    }
+
+    @Test
+    void aStringStreamOrDocumentAboveTheCommandLimitGoesInParts() throws IOException {
+        RedisCli from = new RedisCli();
+        String text = "t".repeat(1_000);
+        from.run("JSON.SET doc $ []");
+        for (int i = 1; i <= 300; i++) {
+            from.run("APPEND string " + text);
+            from.run("XADD stream " + i + "-0 f " + text);
+            from.run("JSON.ARRAPPEND doc $ '\"" + text + "\"'");
+        }
+        from.run("EXPIRE stream 100");
+        redis.run("SET stream old");
+
+        assertThat(read(export(from, () -> {}), 10_000).keys()).isEqualTo(3);
+
+        for (String line : List.of("GET string", "XRANGE stream - +", "JSON.GET doc", "PEXPIRETIME stream")) {
+            assertThat(redis.reply(CommandLine.split(line))).isEqualTo(from.reply(CommandLine.split(line)));
+        }
+    }
+
+    @Test
+    void partsAreDecodedOnlyInAnImportAndTheirLengthsAreChecked() {
+        List<Bytes> restore = CommandLine.split("RESTORE k 0 '' REPLACE");
+        Reply badFormat = new Reply.Failure("ERR Bad data format");
+        assertThat(imported(0, restore)).isEqualTo(badFormat);
+        // A string that claims 2 GiB.
+        redis.runArgs(List.of(Bytes.of("RPUSH"), KEY, Bytes.of(HexFormat.of().parseHex("00807ffffff0"))));
+
+        assertThat(imported(0, restore)).isEqualTo(badFormat);
+        redis.runArgs(restore).failsWith(new Reply.Failure("ERR DUMP payload version or checksum are wrong"));
+        redis.run("LLEN k").is(1);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Serializes values as RedisJSON does, and limits the total output of one command. */
 public final class JsonText {
@@ -15,7 +16,9 @@ public final class JsonText {
     private static final int PLAIN_DIGITS_MAX = 16;
     private static final int PLAIN_ZEROS_MAX = 4;
 
-    private final ByteWriter out = new ByteWriter(128);
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    private final ByteWriter out;
     private final Layout layout;
     private int depth;
     private long returnedBytes;
@@ -32,7 +35,12 @@ public final class JsonText {
     }
 
     public JsonText(Layout layout) {
+        this(layout, new ByteWriter(128));
+    }
+
+    private JsonText(Layout layout, ByteWriter out) {
         this.layout = layout;
+        this.out = out;
     }
 
     /** Serializes one value without whitespace. */
@@ -40,6 +48,16 @@ public final class JsonText {
         JsonText text = new JsonText(Layout.COMPACT);
         text.value(value);
         return text.take();
+    }
+
+    /** Like {@link #of}, for a text of any length. Each chunk is valid only during its call. */
+    static void inChunks(Json value, Consumer<Bytes> to) {
+        ByteWriter out = ByteWriter.chunked(CHUNK_BYTES, full -> {
+            to.accept(full.toBytes());
+            full.clear();
+        });
+        new JsonText(Layout.COMPACT, out).value(value);
+        to.accept(out.toBytes());
     }
 
     /** Returns the output since the previous call. */

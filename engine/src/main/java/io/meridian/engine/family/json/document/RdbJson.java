@@ -39,6 +39,18 @@ public final class RdbJson {
         out.number(END);
     }
 
+    /** Like {@link #write}, for a document of any size. It serializes it twice, because the length comes first. */
+    public static void writeUnbounded(RdbWriter out, JsonValue document) {
+        long[] length = {0};
+        JsonText.inChunks(document.root(), chunk -> length[0] += chunk.length());
+        out.type(RdbType.MODULE);
+        out.number(MODULE);
+        out.number(STRING);
+        out.number(length[0]);
+        JsonText.inChunks(document.root(), out::raw);
+        out.number(END);
+    }
+
     /**
      * Reads a document that follows its type. Throws CorruptBytesException for another module's value, and for text
      * that JSON.SET would reject.
