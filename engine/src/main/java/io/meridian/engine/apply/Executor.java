@@ -253,12 +253,17 @@ final class Executor {
 
         @Override
         public <T> T amongOtherDatabases(Supplier<T> work) {
-            return keys.readers().amongOtherDatabases(database, work);
+            return keys.readers().amongOtherDatabases(DatabaseIds.ownerOf(database), work);
         }
 
         @Override
         public Importing importing() {
             return this;
+        }
+
+        @Override
+        public Importing staging() {
+            return new NestedExecution(DatabaseIds.stagingOf(database), 0, at, isFull, isRehearsed);
         }
 
         @Override
@@ -293,6 +298,9 @@ final class Executor {
             try {
                 return change.apply(
                         keys.keyspace(database, 0, at.epochMillis(), at.seed()).hiddenKeys());
+            } catch (CommandException refused) {
+                // The earlier commands of its batch are applied, and must be counted.
+                return refused.reply();
             } finally {
                 keys.suspendsExpiry(false);
             }
@@ -345,7 +353,7 @@ final class Executor {
             keys.budget().recordWrite();
             if (wasOpen) {
                 // Not after an exception, which may leave shared structures inconsistent.
-                keys.readers().admitOtherDatabases(database);
+                keys.readers().admitOtherDatabases(DatabaseIds.ownerOf(database));
             }
             return reply;
         }

@@ -3,6 +3,7 @@ package io.meridian.engine.apply;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.command.CommandTable;
@@ -147,7 +148,7 @@ public final class SnapshotReader {
 
     private void finishDatabase(KeysLoader loader, ObjIntConsumer<GroupState> onDatabase) {
         loader.finish();
-        if (lastDatabase >= 0) {
+        if (lastDatabase >= 0 && !DatabaseIds.isStaging(lastDatabase)) {
             long sleepingBefore = state.residency().sleepingBytes();
             onDatabase.accept(state, lastDatabase);
             loadedBytes -= state.residency().sleepingBytes() - sleepingBefore;

@@ -116,5 +116,8 @@ public interface Execution {
 
         /** Changes the hidden keys for a restore, and returns that reply or an error. Never offer this to clients. */
         Reply restoreHidden(Function<SegmentKeyspace, Reply> change);
+
+        /** The same for the keys and functions that a restore stages beside the database's own. */
+        Importing staging();
     }
 }

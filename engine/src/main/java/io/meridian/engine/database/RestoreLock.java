@@ -21,18 +21,32 @@ public record RestoreLock(long revision, long id, Stage stage, long commands, By
 
     /** The constants' names are stored. */
     public enum Stage {
-        /** Clients are refused, and the database still has its own keys. */
+        /** Clients are refused. The database still has its own contents, and the backup is staged beside them. */
         LOCKED,
-        /** Clients are refused, and the database has part of the backup. Only a complete restore ends this stage. */
+        /** The same, and the group has its whole share of the backup, so that the swap cannot fail. */
+        PREPARED,
+        /**
+         * Clients are refused, and a restore that began below feature level 4 has emptied the database to load the
+         * backup in place. Only a complete restore ends this stage.
+         */
         LOADING,
         RESTORED,
         /** The restore has ended without changing anything. */
-        CANCELLED
+        CANCELLED;
+
+        boolean isHeld() {
+            return this == LOCKED || this == PREPARED || this == LOADING;
+        }
     }
 
     /** Whether clients are refused. */
     public boolean isHeld() {
-        return stage == Stage.LOCKED || stage == Stage.LOADING;
+        return stage.isHeld();
+    }
+
+    /** Whether a restore holds the lock, and has not changed the database yet. */
+    public boolean isCancellable(long restore) {
+        return isAt(restore, Stage.LOCKED) || isAt(restore, Stage.PREPARED);
     }
 
     public boolean isAt(long restore, Stage other) {
@@ -41,7 +55,7 @@ public record RestoreLock(long revision, long id, Stage stage, long commands, By
 
     /** The same restore at another stage. */
     public RestoreLock at(Stage next, long applied) {
-        return new RestoreLock(revision, id, next, applied, next == Stage.LOADING ? job : Bytes.EMPTY);
+        return new RestoreLock(revision, id, next, applied, next.isHeld() ? job : Bytes.EMPTY);
     }
 
     /** Appends {@code revision:varint id:i64 stage:bytes commands:varint job:bytes}. */

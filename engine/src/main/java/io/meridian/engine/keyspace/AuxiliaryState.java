@@ -227,12 +227,16 @@ public final class AuxiliaryState {
             Optional.ofNullable(nonceTables.remove(database)).ifPresent(NonceTable::clear);
         }
         if (shared) {
-            Optional.ofNullable(scripts.remove(database)).ifPresent(ScriptCache::clearAll);
+            dropScripts(database);
             Optional.ofNullable(idempotencyTables.remove(database)).ifPresent(IdempotencyTable::clear);
             subscribers.clear(database);
             storage.drop(database);
             databases.close(database);
         }
+    }
+
+    void dropScripts(int database) {
+        Optional.ofNullable(scripts.remove(database)).ifPresent(ScriptCache::clearAll);
     }
 
     /** The steps that open and drop managed databases, for one mutation. */
@@ -453,6 +457,7 @@ public final class AuxiliaryState {
         return freeze().stream()
                 .filter(one -> one.kind != DROPPED_IDS && one.kind != LEADER_EPOCHS)
                 .mapToInt(one -> one.kind == METADATA || one.kind == RECORDS ? OpenDatabases.SYSTEM_ID : one.database)
+                .map(DatabaseIds::ownerOf)
                 .distinct();
     }
 

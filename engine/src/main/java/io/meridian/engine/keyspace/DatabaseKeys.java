@@ -18,6 +18,9 @@ final class DatabaseKeys extends DueHeap.Item {
 
     private final Databases all;
 
+    /** Whether these are the keys of a backup that is being restored. They never expire, sleep, move or get evicted. */
+    boolean isStaged;
+
     /** The number of keys, including expired ones. */
     long size;
 
@@ -92,6 +95,9 @@ final class DatabaseKeys extends DueHeap.Item {
 
     /** Records that the earliest expiry of a numbered database has changed. */
     void reschedule() {
+        if (isStaged) {
+            return;
+        }
         long first = KeyspaceView.NEVER;
         for (NumberedKeys keys : numbered) {
             first = keys == null ? first : Math.min(first, keys.firstExpiry());

@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.database.SleepingKeys;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,9 @@ public final class Databases {
     public static final int SLICE = 64;
 
     final DatabaseMap<DatabaseKeys> byId = new DatabaseMap<>();
+
+    /** The keys that restores have loaded so far, by the id of their database. They are in no other index. */
+    private final DatabaseMap<DatabaseKeys> staged = new DatabaseMap<>();
 
     /** The resident databases in which a key or a hash field has an expiry. */
     final DueHeap<DatabaseKeys> expiring = new DueHeap<>();
@@ -48,26 +53,58 @@ public final class Databases {
         this.memory = memory;
         this.auxiliary = group.auxiliary();
         this.alarms = new Alarms(group.effects()::alarmsChanged);
-        this.topics = new GroupTopics(byId, new Alarms(group.effects()::maintenanceChanged));
+        this.topics = new GroupTopics(byId, staged, new Alarms(group.effects()::maintenanceChanged));
         this.outbound = group.outboundKeys();
         this.residency = new Residency(group, this, common.hash());
     }
 
     @Nullable
     DatabaseKeys find(int id) {
-        return byId.get(id);
+        return DatabaseIds.isStaging(id) ? staged.get(DatabaseIds.ownerOf(id)) : byId.get(id);
     }
 
     DatabaseKeys findOrAdd(int id) {
-        DatabaseKeys database = byId.get(id);
+        DatabaseKeys database = find(id);
         if (database == null) {
-            database = new DatabaseKeys(id, this);
-            byId.put(id, database);
-            database.usedMillis = common.useClock().millis();
-            list(database);
-            residency.review(database);
+            database = new DatabaseKeys(DatabaseIds.ownerOf(id), this);
+            if (DatabaseIds.isStaging(id)) {
+                database.isStaged = true;
+                staged.put(database.id, database);
+            } else {
+                add(database);
+            }
         }
         return database;
+    }
+
+    private void add(DatabaseKeys database) {
+        byId.put(database.id, database);
+        database.usedMillis = common.useClock().millis();
+        list(database);
+        residency.review(database);
+    }
+
+    /** Makes a database's staged keys its own, in constant time. Call {@link #dropAll} first. */
+    void promoteStaged(int id) {
+        DatabaseKeys database = staged.remove(id);
+        if (database != null) {
+            database.isStaged = false;
+            add(database);
+            database.reschedule();
+            reviewAlarm(id);
+        }
+    }
+
+    /** Removes a database's staged keys, if it has any. */
+    void dropStaged(int id) {
+        DatabaseKeys database = staged.remove(id);
+        if (database != null) {
+            count(-database.size, -database.bytes);
+            for (int number = 0; number < GroupKeys.TABLES; number++) {
+                detach(database, number);
+            }
+            topics.segmentsChanged();
+        }
     }
 
     void list(DatabaseKeys database) {
@@ -92,7 +129,9 @@ public final class Databases {
 
     void set(DatabaseKeys owner, int number, NumberedKeys keys) {
         owner.numbered[number] = keys;
-        outbound.attach(owner.id, number, keys);
+        if (!owner.isStaged) {
+            outbound.attach(owner.id, number, keys);
+        }
         if (keys.topicRows != null) {
             owner.setAlarm(keys.firstAlarm());
             owner.setMaintenance(keys.topicRows.maintenanceMillis());
@@ -166,7 +205,7 @@ public final class Databases {
         List<SnapshotPart> parts = new ArrayList<>();
         List<SleepingKeys> sleepers = new ArrayList<>();
         KeysSnapshot.RetainedBytes kept = new KeysSnapshot.RetainedBytes();
-        byId.forEach((database, id) -> {
+        ObjIntConsumer<DatabaseKeys> include = (database, id) -> {
             if (!isWanted.test(id)) {
                 return;
             }
@@ -181,7 +220,9 @@ public final class Databases {
                     parts.add(keys.part);
                 }
             }
-        });
+        };
+        byId.forEach(include);
+        staged.forEach((database, id) -> include.accept(database, DatabaseIds.stagingOf(id)));
         return new KeysSnapshot(parts, sleepers, kept);
     }
 

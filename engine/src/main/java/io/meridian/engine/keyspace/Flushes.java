@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.topic.capture.FeedChanges;
@@ -42,6 +43,20 @@ public final class Flushes {
         databases.dropAll(database);
     }
 
+    /** Replaces all keys of a database with its staged ones, without waking it. */
+    void replaceWithStaged(int database) {
+        clearAll(database);
+        // Even if it was empty: a running move knows nothing of the new keys.
+        restartMoves(database);
+        databases.promoteStaged(database);
+    }
+
+    /** Removes the keys and functions that a restore has staged for a database. */
+    void dropStaged(int database) {
+        databases.dropStaged(database);
+        group.auxiliary().dropScripts(DatabaseIds.stagingOf(database));
+    }
+
     /** Removes all keys of a numbered database without any notification. */
     void drop(int database, int number) {
         // This wakes the database if it sleeps.
@@ -54,6 +69,7 @@ public final class Flushes {
     /** Removes a deleted database's keys, its flush history and its key ownership. Only a log entry may call this. */
     public void dropDatabase(int database) {
         databases.dropAll(database);
+        dropStaged(database);
         removals.forgetFlushed(database);
         group.auxiliary().ownerships().remove(database);
         group.outboundKeys().onFlush(database);
@@ -79,6 +95,10 @@ public final class Flushes {
             removals.flushed(database, number, group.version());
             group.effects().flushed(database, number);
         }
+        restartMoves(database);
+    }
+
+    private void restartMoves(int database) {
         group.auxiliary().ownerships().onFlush(database);
         group.outboundKeys().onFlush(database);
     }

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
@@ -216,8 +217,10 @@ public final class GroupKeys {
 
     /** Reports that a key was set, modified or removed, to this node's clients and to the change feeds. */
     void changed(int database, int number, Bytes key, KeyEvent event) {
-        effects.changed(database, number, key, event);
-        capture.changed(database, number, key, event);
+        if (!DatabaseIds.isStaging(database)) {
+            effects.changed(database, number, key, event);
+            capture.changed(database, number, key, event);
+        }
     }
 
     /** Reports an additional event of a change likewise. */
@@ -257,7 +260,7 @@ public final class GroupKeys {
 
     /** Creates a keyspace for one mutation, with a new version for its changes. */
     public NumberedKeyspace keyspace(int database, int number, long nowMillis, long seed) {
-        if (database < 0 || database >= DATABASES_MAX) {
+        if (database < 0 || DatabaseIds.ownerOf(database) >= DATABASES_MAX) {
             throw new IllegalArgumentException("invalid database id " + database);
         }
         inPlace.beginMutation();

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +31,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupTopics {
     private final DatabaseMap<DatabaseKeys> databases;
+    private final DatabaseMap<DatabaseKeys> staged;
     private final Alarms maintenance;
     private final AtomicLong segmentsVersion = new AtomicLong();
     private final AtomicLong producedRecords = new AtomicLong();
     private final AtomicLong producedBytes = new AtomicLong();
 
-    GroupTopics(DatabaseMap<DatabaseKeys> databases, Alarms maintenance) {
+    GroupTopics(DatabaseMap<DatabaseKeys> databases, DatabaseMap<DatabaseKeys> staged, Alarms maintenance) {
+        this.staged = staged;
         this.databases = databases;
         this.maintenance = maintenance;
     }
@@ -78,13 +81,27 @@ public final class GroupTopics {
         return read(database, Rows::segments, TopicSummary::segments);
     }
 
-    /** {@link #segments(int)} of each database that has any, in ascending order of id. */
+    /**
+     * All segments that need a file, by database in ascending order of id: {@link #segments(int)}, followed by those
+     * that a restore has staged.
+     */
     public Map<Integer, List<Segment>> segments() {
         Map<Integer, List<Segment>> all = new TreeMap<>();
         databases.forEach((_, id) -> {
             List<Segment> segments = segments(id);
             if (!segments.isEmpty()) {
                 all.put(id, segments);
+            }
+        });
+        staged.forEach((keys, id) -> {
+            Rows rows = keys.topicRows();
+            List<Segment> segments = rows == null ? List.of() : rows.segments();
+            if (!segments.isEmpty()) {
+                all.merge(
+                        id,
+                        segments,
+                        (own, more) ->
+                                Stream.concat(own.stream(), more.stream()).toList());
             }
         });
         return all;

@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.KeySort;
@@ -131,7 +132,7 @@ final class HiddenKeys implements MeteredKeyspace {
     @Override
     public void append(Segment before, BatchHeader header, Bytes records) {
         requireMutation();
-        group.effects().appended(new SegmentAppend(view.database, before, header, records));
+        group.effects().appended(new SegmentAppend(DatabaseIds.ownerOf(view.database), before, header, records));
     }
 
     @Override

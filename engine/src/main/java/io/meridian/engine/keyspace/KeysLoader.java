@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.SortedIndex;
@@ -116,7 +117,7 @@ public final class KeysLoader {
     public Block decode(ByteReader in) {
         long database = in.varint();
         int number = in.u8();
-        if (database < 0 || database >= GroupKeys.DATABASES_MAX || number >= GroupKeys.TABLES) {
+        if (database < 0 || database >= DatabaseIds.stagingOf(GroupKeys.DATABASES_MAX) || number >= GroupKeys.TABLES) {
             throw new CorruptBytesException("invalid numbered database " + database + "/" + number);
         }
         long size = in.varint();

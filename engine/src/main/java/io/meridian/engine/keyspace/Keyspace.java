@@ -172,6 +172,12 @@ public interface Keyspace extends KeyspaceView {
     /** Removes the database's functions and all keys but its secrets, without waking it, and ends any import. */
     void clearForRestore();
 
+    /** Like {@link #clearForRestore}, and makes the staged keys and functions the database's own. It cannot fail. */
+    void replaceWithStaged();
+
+    /** Removes the keys and functions that a restore has staged for the database. */
+    void dropStaged();
+
     /** Has clients that are blocked on any of the database's keys look at them again. */
     void announceAllKeys();
 }

@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.DatabaseSteps;
 import io.meridian.engine.database.ImportProgress;
@@ -9,6 +10,7 @@ import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
@@ -313,10 +315,27 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void clearForRestore() {
-        HiddenKeys.keepingSecrets(
-                keys, database, version, nowMillis(), () -> keys.flushes().clearAll(database));
-        keys.auxiliary().scriptsToChange(database).libraries().clear();
+        replaceContents(() -> keys.flushes().clearAll(database), ScriptCache.NONE);
+    }
+
+    @Override
+    public void replaceWithStaged() {
+        replaceContents(
+                () -> keys.flushes().replaceWithStaged(database),
+                keys.auxiliary().scripts(DatabaseIds.stagingOf(database)));
+        keys.auxiliary().storage().imported(database, keys.wallSecond(nowMillis()));
+    }
+
+    private void replaceContents(Runnable replaceKeys, ScriptCache functions) {
+        HiddenKeys.keepingSecrets(keys, database, version, nowMillis(), replaceKeys);
+        keys.auxiliary().scriptsToChange(database).libraries().adopt(functions.libraries());
         keys.auxiliary().importProgress(database, ImportProgress.NONE);
+        dropStaged();
+    }
+
+    @Override
+    public void dropStaged() {
+        keys.flushes().dropStaged(database);
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.meridian.engine.notify;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.segment.SegmentAppend;
@@ -307,7 +308,7 @@ public final class Effects {
 
     /** Whether every event in the database is wanted. */
     public boolean wantsAllEvents(int database) {
-        return interest.wantsAny(database) && interest.wantsAll(database);
+        return !DatabaseIds.isStaging(database) && interest.wantsAny(database) && interest.wantsAll(database);
     }
 
     /** Sets the keyspace event for the following changes. */

@@ -204,6 +204,11 @@ public final class FunctionLibraries {
     /** Replaces these libraries with the other's; throws without changing anything if memory is full. */
     public void replaceWith(FunctionLibraries other) {
         reserve(other.bytes - bytes);
+        adopt(other);
+    }
+
+    /** Like {@link #replaceWith}, for libraries that are in memory already. It cannot fail. */
+    public void adopt(FunctionLibraries other) {
         clear();
         other.libraries.values().forEach(this::put);
     }

@@ -107,6 +107,8 @@ class CommandTableTest {
                         "MERIDIAN|DATABASE-DROP",
                         "MERIDIAN|DATABASE-UPDATE",
                         "MERIDIAN|RESTORE-CANCEL",
+                        "MERIDIAN|RESTORE-PREPARE",
+                        "MERIDIAN|RESTORE-SWAP",
                         "MERIDIAN|RESTORE-UNLOCK",
                         "SCRIPT|FLUSH",
                         "SWAPDB",

@@ -57,9 +57,19 @@ public final class RedisCli {
     }
 
     private RedisCli(Optional<Session> session, long startMillis, int level) {
+        this(session, startMillis, GroupState.initialized(AllCommands.TABLE, 1, 1, level));
+    }
+
+    private RedisCli(Optional<Session> session, long startMillis, GroupState state) {
         this.session = session;
         this.nowMillis = startMillis;
-        this.state = GroupState.initialized(AllCommands.TABLE, 1, 1, level);
+        this.state = state;
+        this.index = state.appliedIndex();
+    }
+
+    /** An engine that continues from a state, such as one loaded from a snapshot. */
+    public static RedisCli continuing(GroupState state) {
+        return new RedisCli(Optional.empty(), state.epochMillis(), state);
     }
 
     /** An engine at an earlier feature level; the constructors use the highest. */

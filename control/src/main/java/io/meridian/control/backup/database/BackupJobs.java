@@ -305,13 +305,11 @@ final class BackupJobs implements AutoCloseable {
         return retries.entrySet().stream()
                 .filter(retry -> retry.getValue().failures() >= REPORTED_FAILURES)
                 .limit(FINDINGS_MAX)
-                .map(
-                        retry -> new Finding(
-                                Finding.Severity.WARNING,
-                                "backup-fails",
-                                retry.getKey() + " keeps failing: "
-                                        + retry.getValue().error(),
-                                "Fix that problem. A database refuses its clients until a restore that has emptied it is complete."))
+                .map(retry -> new Finding(
+                        Finding.Severity.WARNING,
+                        "backup-fails",
+                        retry.getKey() + " keeps failing: " + retry.getValue().error(),
+                        "Fix that problem. A database refuses its clients while a restore holds its lock."))
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.RdbImport;
+import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.family.dump.ValueCheck;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.segment.Segment;
@@ -49,7 +50,10 @@ final class BackupStorage implements AutoCloseable {
 
     static final int CHUNK_BYTES = 4 << 20;
 
-    /** A string of the maximum size with the longest key. A stream or a JSON document cannot be split either. */
+    /**
+     * A string of the maximum size with the longest key; larger values go in parts. It decides how many commands a
+     * backup has, which must not change while a restore is under way.
+     */
     static final int COMMAND_BYTES_MAX = 66 << 20;
 
     /** A value that is decoded for validation may use up to 1/N of the heap. */
@@ -191,7 +195,7 @@ final class BackupStorage implements AutoCloseable {
         /** Reads the part back, and returns it only if it can be restored. */
         BackupPartRecord finish() {
             BackupPartRecord written = part.build();
-            read(backup, written, new SegmentCommands.Options(0, true), (_, _) -> {});
+            read(backup, written, new SegmentCommands.Options(0, true), FeatureLevels.KNOWN.highest(), (_, _) -> {});
             return written;
         }
 
@@ -219,12 +223,14 @@ final class BackupStorage implements AutoCloseable {
      * only if the whole part is intact and every key can be restored.
      *
      * @param salt makes the ids of the restored segments; see {@link SegmentCommands.Options}
+     * @param level the feature level at which the commands must run
      */
-    void read(BackupRecord backup, BackupPartRecord part, long salt, Commands commands) {
-        read(backup, part, new SegmentCommands.Options(salt, false), commands);
+    void read(BackupRecord backup, BackupPartRecord part, long salt, int level, Commands commands) {
+        read(backup, part, new SegmentCommands.Options(salt, false), level, commands);
     }
 
-    private void read(BackupRecord backup, BackupPartRecord part, SegmentCommands.Options options, Commands commands) {
+    private void read(
+            BackupRecord backup, BackupPartRecord part, SegmentCommands.Options options, int level, Commands commands) {
         MessageDigest digest = sha256();
         GroupFiles folder = folderOf(backup);
         InputStream file = new PartsStream(part.getChunks(), number -> {
@@ -232,8 +238,8 @@ final class BackupStorage implements AutoCloseable {
             digest.update(chunk.array(), chunk.offset(), chunk.length());
             return chunk;
         });
-        ValueCheck values =
-                new ValueCheck(FeatureLevels.LEVEL_3, Runtime.getRuntime().maxMemory() / HEAP_PER_VALUE);
+        ValueCheck values = new ValueCheck(
+                level, Runtime.getRuntime().maxMemory() / HEAP_PER_VALUE, level >= FeatureLevels.LEVEL_4);
         try {
             SharedSegments shared = segmentsOf(backup);
             List<StoredSegment> stored = part.getSegmentBytes() == 0
@@ -266,6 +272,11 @@ final class BackupStorage implements AutoCloseable {
                 } else {
                     commands.accept(HiddenKeyspace.NUMBER, List.of(key, value));
                 }
+            }
+
+            @Override
+            public void moreOfHidden(Bytes key, Bytes part) {
+                commands.accept(RestoreCommands.MORE_NUMBER, List.of(key, part));
             }
 
             @Override

@@ -5,6 +5,7 @@ import io.meridian.control.common.LeaderTasks;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.database.RestoreLock.Stage;
 import io.meridian.engine.family.dump.ImportBatch;
 import io.meridian.engine.family.dump.RestoreCommands;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ final class GroupLoader {
 
     private final LockCalls calls;
     private final long id;
+    private final Stage stage;
     private final LeaderTasks.Tenure tenure;
     // The commands that the group has not confirmed, and the offset of each.
     private ByteWriter batch = new ByteWriter(256);
@@ -27,10 +29,11 @@ final class GroupLoader {
     private long added;
     private long applied;
 
-    /** @param lock at the stage LOADING */
+    /** @param lock at the stage LOCKED to stage the backup, or at LOADING to load it in place */
     GroupLoader(LockCalls calls, RestoreLock lock, LeaderTasks.Tenure tenure) {
         this.calls = calls;
         this.id = lock.id();
+        this.stage = lock.stage();
         this.tenure = tenure;
         this.applied = lock.commands();
     }
@@ -53,9 +56,14 @@ final class GroupLoader {
                 throw JobException.retryable("the database's group has another leader");
             }
             Bytes rest = batch.toBytes().slice(starts.get((int) (applied - first)), batch.length());
-            RestoreLock lock = calls.send(RestoreCommands.loadLine(id, applied, rest));
-            if (!lock.isAt(id, RestoreLock.Stage.LOADING) || lock.commands() <= applied) {
-                throw JobException.retryable("group " + calls.group() + " has failed over, or has another restore");
+            RestoreLock lock = calls.advance(
+                    stage == Stage.LOADING
+                            ? RestoreCommands.loadLine(id, applied, rest)
+                            : RestoreCommands.stageLine(id, applied, rest),
+                    id,
+                    stage);
+            if (lock.commands() <= applied) {
+                throw calls.superseded();
             }
             applied = lock.commands();
         }
@@ -64,10 +72,13 @@ final class GroupLoader {
         starts.clear();
     }
 
-    /** Admits clients again. Call it after the whole backup was added and flushed. */
-    void unlock() {
-        if (!calls.send(RestoreCommands.unlockLine(id, added)).isAt(id, RestoreLock.Stage.RESTORED)) {
-            throw JobException.retryable("group " + calls.group() + " has failed over, or has another restore");
-        }
+    /** Marks the staged backup as complete. Call it after the whole backup was added and flushed. */
+    RestoreLock prepare() {
+        return calls.advance(RestoreCommands.prepareLine(id, added), id, Stage.PREPARED);
+    }
+
+    /** Admits clients to a backup that was loaded in place. Call it after the whole backup was added and flushed. */
+    RestoreLock unlock() {
+        return calls.advance(RestoreCommands.unlockLine(id, added), id, Stage.RESTORED);
     }
 }

@@ -4,6 +4,7 @@ package io.meridian.control.backup.database;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.family.dump.RestoreCommands;
@@ -24,6 +25,27 @@ record LockCalls(GroupCalls groups, String group, int database) {
     RestoreLock send(Args line) {
         groups.requireLevel(group);
         return lockIn(groups.write(group, database, line));
+    }
+
+    /** Like {@link #send}, but throws unless the restore is at this stage afterwards. */
+    RestoreLock advance(Args line, long restore, RestoreLock.Stage expected) {
+        RestoreLock lock = send(line);
+        if (!lock.isAt(restore, expected)) {
+            throw superseded();
+        }
+        return lock;
+    }
+
+    JobException superseded() {
+        return JobException.retryable("group " + group + " has failed over, or has another restore");
+    }
+
+    /** Whether this node knows the group to have the feature level for staging a backup. */
+    boolean canStage() {
+        groups.requireLevel(group);
+        return groups.route(group)
+                .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_4)
+                .isPresent();
     }
 
     static RestoreLock lockIn(InternalProposer.Result result) {

@@ -6,6 +6,7 @@ import io.meridian.control.common.LeaderTasks;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
@@ -21,7 +22,10 @@ import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.store.Replica;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,14 +39,17 @@ import org.slf4j.LoggerFactory;
 /**
  * One attempt to finish a database's pending restore, from wherever its groups are. Attempts may overlap.
  *
- * <p>It verifies the backup, locks all groups, empties them, loads the keys, and unlocks them. The main group decides
- * the outcome: it is both the first to be emptied and the first to be cancelled, and accepts only one of the two.
+ * <p>It verifies the backup, locks all groups, and stages the backup beside their contents. Once all have prepared it,
+ * each swaps it in. The main group decides the outcome: it is both the first to swap and the first to be cancelled, and
+ * accepts only one of the two. Below feature level 4 the groups are emptied instead, and loaded in place.
  */
 final class RestoreAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreAttempt.class);
 
     /** See {@link RestoreRecord#getDiscardedMessages}. */
     private static final long UNKNOWN = -1;
+
+    private static final String INTERRUPTED = "the restore was interrupted";
 
     private static final long WAKE_SECONDS = 10;
 
@@ -86,25 +93,22 @@ final class RestoreAttempt {
         if (current == null) {
             return;
         }
-        if (!current.getIsLoaded() && locks.values().stream().noneMatch(this::hasBegun)) {
-            if (current.getIsRecovered() || locks.values().stream().anyMatch(lock -> lock.isAt(id, Stage.CANCELLED))) {
-                throw JobException.permanent(
-                        current.getError().isEmpty() ? "the restore was interrupted" : current.getError());
-            }
-            verify();
-            if (locks.values().stream().noneMatch(RestoreLock::isHeld)) {
-                recordDiscardedMessages();
-                recordReplacedTopics();
-            }
+        // A node that has just started may not know the groups' levels yet.
+        boolean stages = locks.values().stream().anyMatch(this::hasStaged)
+                || layout.groups().stream().allMatch(group -> callsTo(group).canStage());
+        if (locks.values().stream().noneMatch(this::hasBegun)) {
+            checkBeforeFirstChange(current, locks.values(), stages);
         }
         // Once clients may have been admitted, a group without a trace of this restore may have their later writes.
         if (!current.getIsLoaded() && !current.getIsRecovered()) {
             locks.replaceAll(this::lock);
         }
-        locks.replaceAll((group, lock) -> lock.isAt(id, Stage.LOCKED) ? flush(group) : lock);
+        if (!stages) {
+            locks.replaceAll((group, lock) -> lock.isAt(id, Stage.LOCKED) ? flush(group) : lock);
+        }
         Map<String, GroupLoader> loaders = new LinkedHashMap<>();
         locks.forEach((group, lock) -> {
-            if (lock.isAt(id, Stage.LOADING)) {
+            if (lock.isAt(id, Stage.LOCKED) || lock.isAt(id, Stage.LOADING)) {
                 loaders.put(group, new GroupLoader(callsTo(group), lock, tenure));
             }
         });
@@ -114,10 +118,35 @@ final class RestoreAttempt {
                     loaders,
                     EntryContext.mix(id)
                             + Objects.requireNonNull(locks.get(layout.main())).revision());
-            update(restore -> restore.setIsLoaded(true));
-            loaders.values().forEach(GroupLoader::unlock);
         }
-        update(restore -> end(restore, RestoreRecord.State.COMPLETED, ""));
+        locks.replaceAll((group, lock) -> lock.isAt(id, Stage.LOCKED)
+                ? Objects.requireNonNull(loaders.get(group)).prepare()
+                : lock);
+        update(restore -> restore.setIsLoaded(true));
+        locks.replaceAll((group, lock) -> lock.isAt(id, Stage.LOADING)
+                ? Objects.requireNonNull(loaders.get(group)).unlock()
+                : lock.isAt(id, Stage.PREPARED) ? swap(group) : lock);
+        end(locks.values(), INTERRUPTED);
+    }
+
+    /** Throws unless a restore that has not changed any group may continue. */
+    private void checkBeforeFirstChange(RestoreRecord current, Collection<RestoreLock> locks, boolean stages) {
+        // The owner of a recovered restore may have been told that it has failed.
+        if (current.getIsRecovered()
+                || locks.stream().anyMatch(lock -> lock.isAt(id, Stage.CANCELLED))
+                || (current.getIsLoaded() && !locks.stream().allMatch(this::holds))) {
+            throw JobException.permanent(current.getError().isEmpty() ? INTERRUPTED : current.getError());
+        }
+        // What is staged has been verified, and would count twice against the free memory.
+        if (locks.stream().noneMatch(this::hasStaged)) {
+            verify(
+                    stages ? FeatureLevels.KNOWN.highest() : FeatureLevels.LEVEL_3,
+                    !stages || locks.stream().anyMatch(lock -> lock.stage() == Stage.LOADING));
+        }
+        if (locks.stream().noneMatch(RestoreLock::isHeld)) {
+            recordDiscardedMessages();
+            recordReplacedTopics();
+        }
     }
 
     private LockCalls callsTo(String group) {
@@ -137,7 +166,19 @@ final class RestoreAttempt {
         return lock.isAt(id, Stage.LOADING) || lock.isAt(id, Stage.RESTORED);
     }
 
-    private void verify() {
+    private boolean holds(RestoreLock lock) {
+        return lock.id() == id && lock.isHeld();
+    }
+
+    private boolean hasStaged(RestoreLock lock) {
+        return lock.isCancellable(id) && (lock.commands() > 0 || lock.stage() == Stage.PREPARED);
+    }
+
+    /**
+     * @param level the groups' feature level
+     * @param isInPlace whether the database is emptied first
+     */
+    private void verify(int level, boolean isInPlace) {
         BackupRecord backup = job.getBackup();
         LongStream parts = backup.getPartsList().stream().mapToLong(BackupPartRecord::getMemoryBytes);
         // The limit applies in each group. With other prefixes, any group may get all keys.
@@ -155,9 +196,10 @@ final class RestoreAttempt {
             throw JobException.permanent(
                     "the backup needs " + bytes + " bytes of memory, and the database's limit is " + limit);
         }
-        long freed = main.sleep().bytesFreedByReplacing(database, bytes);
+        long freed = isInPlace ? main.sleep().bytesFreedByReplacing(database, bytes) : 0;
         if (bytes - freed > Math.max(0, main.moveSource().freeBytes())) {
-            throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes");
+            throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes"
+                    + (isInPlace ? "" : " beside the database's contents, which stay until the backup is loaded"));
         }
         // The keys are written twice: to the log, and to the snapshot that replaces it.
         long diskBytes = backup.getPartsList().stream()
@@ -167,7 +209,7 @@ final class RestoreAttempt {
             throw JobException.permanent("the nodes lack " + diskBytes + " bytes of disk space for the restore");
         }
         SavedTopics topics = new SavedTopics();
-        backup.getPartsList().forEach(part -> context.storage().read(backup, part, 0, topics));
+        backup.getPartsList().forEach(part -> context.storage().read(backup, part, 0, level, topics));
         verifyTopics(topics, slackDivisor);
     }
 
@@ -265,11 +307,15 @@ final class RestoreAttempt {
         return lock;
     }
 
+    private RestoreLock swap(String group) {
+        return callsTo(group).advance(RestoreCommands.swapLine(id), id, Stage.RESTORED);
+    }
+
     private void load(Map<String, GroupLoader> loaders, long salt) {
         for (BackupPartRecord part : job.getBackup().getPartsList()) {
-            context.storage().read(job.getBackup(), part, salt, (number, args) -> {
+            context.storage().read(job.getBackup(), part, salt, FeatureLevels.KNOWN.highest(), (number, args) -> {
                 // Every group has the functions. Each other command names its key first.
-                boolean isHidden = number == HiddenKeyspace.NUMBER || number == RestoreCommands.BATCH_NUMBER;
+                boolean isHidden = number >= HiddenKeyspace.NUMBER;
                 if (!isHidden && args.getFirst().isWord("FUNCTION")) {
                     loaders.values().forEach(loader -> loader.add(number, args));
                 } else {
@@ -282,39 +328,64 @@ final class RestoreAttempt {
     }
 
     /**
-     * Ends the restore as failed if it has not changed the database. Otherwise it stays pending, with the error for its
-     * owner, because clients must not see part of a backup.
+     * Admits clients to the old contents again, and ends the restore as failed. A database that was emptied below
+     * feature level 4 stays locked instead, and its restore pending, because clients must not see part of a backup.
      */
     void giveUp(String error) {
         RestoreLock seen = callsTo(layout.main()).status();
-        RestoreRecord current = currentJob().orElse(null);
-        if (current == null) {
+        // A lock is released even if the metadata group is unavailable.
+        if (!holds(seen) && currentJob().isEmpty()) {
             return;
         }
-        if (current.getIsLoaded()
-                || hasBegun(callsTo(layout.main()).send(RestoreCommands.cancelLine(id, seen.revision())))
-                || !cancelInOtherGroups()) {
+        RestoreLock decision = callsTo(layout.main()).send(RestoreCommands.cancelLine(id, seen.revision()));
+        List<RestoreLock> locks = new ArrayList<>(List.of(decision));
+        if (!decision.isAt(id, Stage.LOADING)) {
+            locks.addAll(releaseOtherGroups(decision));
+        }
+        if (locks.stream().anyMatch(lock -> lock.isAt(id, Stage.LOADING))) {
             update(restore -> restore.setError(error));
         } else {
-            update(restore -> end(restore, RestoreRecord.State.FAILED, error));
+            end(locks, error);
         }
     }
 
-    /** Returns false if one has begun, as when the main group has lost its part of the restore in a failover. */
-    private boolean cancelInOtherGroups() {
-        boolean isCancelled = true;
+    /** Has each reachable group follow the main group's decision, and then throws if one was not reachable. */
+    private List<RestoreLock> releaseOtherGroups(RestoreLock decision) {
+        List<RestoreLock> locks = new ArrayList<>();
+        ControlException unreachable = null;
         for (String group : layout.groups().subList(1, layout.groups().size())) {
-            RestoreLock seen = callsTo(group).status();
-            isCancelled &= !hasBegun(
-                    seen.isAt(id, Stage.LOCKED)
-                            ? callsTo(group).send(RestoreCommands.cancelLine(id, seen.revision()))
-                            : seen);
+            try {
+                RestoreLock seen = callsTo(group).status();
+                if (seen.isAt(id, Stage.PREPARED) && decision.isAt(id, Stage.RESTORED)) {
+                    locks.add(swap(group));
+                } else if (seen.isCancellable(id)) {
+                    locks.add(callsTo(group).send(RestoreCommands.cancelLine(id, seen.revision())));
+                } else {
+                    locks.add(seen);
+                }
+            } catch (ControlException failed) {
+                unreachable = failed;
+            }
         }
-        return isCancelled;
+        if (unreachable != null) {
+            throw unreachable;
+        }
+        return locks;
     }
 
-    private static void end(RestoreRecord.Builder restore, RestoreRecord.State state, String error) {
-        restore.setState(state).setError(error).getBackupBuilder().clearParts().clearLayout();
+    /** Records the outcome, given the last lock of each group, and the error in case one of them lacks the backup. */
+    private void end(Collection<RestoreLock> locks, String error) {
+        long restored =
+                locks.stream().filter(lock -> lock.isAt(id, Stage.RESTORED)).count();
+        boolean isComplete = restored == locks.size();
+        String reason = restored == 0
+                ? error
+                : error + "; a failover has undone it in some of the database's groups, so restore the backup again";
+        update(restore -> restore.setState(isComplete ? RestoreRecord.State.COMPLETED : RestoreRecord.State.FAILED)
+                .setError(isComplete ? "" : reason)
+                .getBackupBuilder()
+                .clearParts()
+                .clearLayout());
     }
 
     private void update(Consumer<RestoreRecord.Builder> change) {

@@ -33,7 +33,9 @@ import io.meridian.engine.segment.SegmentKeyspace;
 import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +43,21 @@ import org.jspecify.annotations.Nullable;
  * The internal commands that nodes use to replace a database's keys and functions with those of a backup (ADR 0084).
  * Clients cannot call them. They load the keys as an import does, but refuse clients meanwhile. All are safe to retry,
  * and return the group's encoded {@link RestoreLock} whether or not they have changed it.
+ *
+ * <pre>
+ * LOCK STAGE* PREPARE SWAP     CANCEL may take the place of any step after LOCK
+ * LOCK FLUSH LOAD* UNLOCK      below feature level 4; CANCEL may only take the place of FLUSH
+ * </pre>
  */
 public final class RestoreCommands {
     /** The number of a command that appends a record batch to a segment; see {@link #loadLine}. */
     public static final int BATCH_NUMBER = HiddenKeyspace.NUMBER + 1;
 
+    /** The number of a command that extends the value of a hidden key; see {@link #loadLine}. */
+    public static final int MORE_NUMBER = BATCH_NUMBER + 1;
+
     private static final String SINCE = "0.3.0";
+    private static final String STAGING_SINCE = "0.4.0";
     private static final Flag[] INTERNAL = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI};
 
     /**
@@ -67,7 +78,34 @@ public final class RestoreCommands {
      * @param onRestored adapt the hidden keys that a restore has loaded, in the step that admits clients again
      */
     public static List<Command> all(List<Consumer<MeteredKeyspace>> onRestored) {
-        return Stream.<Command>of(
+        Stream<Command> staging = Stream.<Command>of(
+                        // Unlike LOAD it is not flagged RUNS_COMMANDS, which would wake the database.
+                        MERIDIAN.write(
+                                        "MERIDIAN|RESTORE-STAGE",
+                                        5,
+                                        KeySpec.NONE,
+                                        STAGING_SINCE,
+                                        RestoreCommands::stage,
+                                        INTERNAL)
+                                .onReplay(Replay.IGNORED),
+                        MERIDIAN.write(
+                                        "MERIDIAN|RESTORE-PREPARE",
+                                        4,
+                                        KeySpec.NONE,
+                                        STAGING_SINCE,
+                                        RestoreCommands::prepare,
+                                        RELEASE)
+                                .onReplay(Replay.IGNORED),
+                        MERIDIAN.write(
+                                        "MERIDIAN|RESTORE-SWAP",
+                                        3,
+                                        KeySpec.NONE,
+                                        STAGING_SINCE,
+                                        args -> swap(args, onRestored),
+                                        RELEASE)
+                                .onReplay(Replay.BARRIER))
+                .map(command -> command.atLevel(FeatureLevels.LEVEL_4));
+        Stream<Command> others = Stream.<Command>of(
                         MERIDIAN.write("MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL)
                                 .onReplay(Replay.IGNORED),
                         MERIDIAN.write(
@@ -98,8 +136,8 @@ public final class RestoreCommands {
                                 .onReplay(Replay.BARRIER),
                         MERIDIAN.read(
                                 "MERIDIAN|RESTORE-STATUS", 3, KeySpec.NONE, SINCE, RestoreCommands::status, INTERNAL))
-                .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
-                .toList();
+                .map(command -> command.atLevel(FeatureLevels.LEVEL_3));
+        return Stream.concat(others, staging).toList();
     }
 
     /**
@@ -110,7 +148,7 @@ public final class RestoreCommands {
         return line("LOCK", id, Numbers.format(revision), Bytes.of(group), Bytes.of(layout.encoded()), job);
     }
 
-    /** Builds the command that ends a restore, or keeps it from starting, unless it has emptied the database. */
+    /** Builds the command that ends a restore, or keeps it from starting, unless it has changed the database. */
     public static Args cancelLine(long id, long revision) {
         return line("CANCEL", id, Numbers.format(revision));
     }
@@ -124,7 +162,7 @@ public final class RestoreCommands {
      * Builds the command that runs an {@link ImportBatch} if exactly {@code before} commands have been applied. It may
      * stop early; if the first command fails, its error is the reply. A command with the number
      * {@link HiddenKeyspace#NUMBER} is a hidden key and its value. One with {@link #BATCH_NUMBER} is the hidden key of
-     * a segment and its next record batch.
+     * a segment and its next record batch, and one with {@link #MORE_NUMBER} a hidden key and more of its value.
      */
     public static Args loadLine(long id, long before, Bytes batch) {
         return line("LOAD", id, Numbers.format(before), batch);
@@ -133,6 +171,21 @@ public final class RestoreCommands {
     /** Builds the command that admits clients again, if exactly this many commands have been applied. */
     public static Args unlockLine(long id, long commands) {
         return line("UNLOCK", id, Numbers.format(commands));
+    }
+
+    /** Like {@link #loadLine}, but loads the batch beside the contents of a database that has not been emptied. */
+    public static Args stageLine(long id, long before, Bytes batch) {
+        return line("STAGE", id, Numbers.format(before), batch);
+    }
+
+    /** Builds the command that marks the staged backup as complete, if exactly this many commands have been applied. */
+    public static Args prepareLine(long id, long commands) {
+        return line("PREPARE", id, Numbers.format(commands));
+    }
+
+    /** Builds the command that replaces the database's contents with a prepared backup, and admits clients again. */
+    public static Args swapLine(long id) {
+        return line("SWAP", id);
     }
 
     /** Builds the query for a database's lock. It is sent with the id {@link OpenDatabases#SYSTEM_ID}. */
@@ -166,6 +219,7 @@ public final class RestoreCommands {
             if (!follows(keys.ownershipOf(keys.database()), group, layout)) {
                 return Errors.KEYS_MOVING;
             }
+            keys.dropStaged();
             RestoreLock locked = new RestoreLock(revision + 1, id, Stage.LOCKED, 0, job.copy());
             return now.stage() == Stage.LOADING ? empty(keys, locked) : put(keys, locked);
         };
@@ -184,11 +238,12 @@ public final class RestoreCommands {
         long revision = args.longAt(3);
         return (keys, _) -> {
             RestoreLock now = lockOf(keys);
-            boolean isAllowed =
-                    now.id() == id ? now.stage() == Stage.LOCKED : now.revision() == revision && !now.isHeld();
-            return isAllowed
-                    ? release(keys, new RestoreLock(now.revision() + 1, id, Stage.CANCELLED, 0, Bytes.EMPTY))
-                    : reply(now);
+            boolean isAllowed = now.id() == id ? now.isCancellable(id) : now.revision() == revision && !now.isHeld();
+            if (!isAllowed) {
+                return reply(now);
+            }
+            keys.dropStaged();
+            return release(keys, new RestoreLock(now.revision() + 1, id, Stage.CANCELLED, 0, Bytes.EMPTY));
         };
     }
 
@@ -203,18 +258,32 @@ public final class RestoreCommands {
     }
 
     private static Procedure load(Args args) {
+        return loadAt(Stage.LOADING, args, Execution::importing);
+    }
+
+    private static Procedure stage(Args args) {
+        return loadAt(Stage.LOCKED, args, execution -> execution.importing().staging());
+    }
+
+    private static Procedure loadAt(Stage stage, Args args, Function<Execution, Execution.Importing> target) {
         long id = args.longAt(2);
         long before = args.longAt(3);
         Bytes batch = ImportCommands.checked(args.bytesAt(4));
         return execution -> {
             RestoreLock now = lockOf(execution.keys());
-            if (!now.isAt(id, Stage.LOADING) || now.commands() != before) {
+            if (!now.isAt(id, stage) || now.commands() != before) {
                 return reply(now);
             }
-            Execution.Importing importing = execution.importing();
-            Reply applied = ImportCommands.replay(execution, batch, (number, line) -> replay(importing, number, line));
+            Execution.Importing importing = target.apply(execution);
+            boolean takesParts = execution.keys().featureLevel() >= FeatureLevels.LEVEL_4;
+            Reply applied = ImportCommands.replay(
+                    execution,
+                    batch,
+                    (number, line) -> number == MORE_NUMBER && line.count() == 2 && takesParts
+                            ? importing.restoreHidden(keys -> extend(keys, line.bytesAt(0), line.bytesAt(1)))
+                            : replay(importing, number, line));
             return applied instanceof Reply.Int(long count)
-                    ? put(execution.keys(), now.at(Stage.LOADING, before + count))
+                    ? put(execution.keys(), now.at(stage, before + count))
                     : applied;
         };
     }
@@ -229,6 +298,17 @@ public final class RestoreCommands {
         return number == BATCH_NUMBER && line.count() == 2
                 ? importing.restoreHidden(keys -> append(keys, line.bytesAt(0), line.bytesAt(1)))
                 : importing.replay(number, line);
+    }
+
+    private static Reply extend(SegmentKeyspace keys, Bytes key, Bytes part) {
+        Bytes start = Objects.requireNonNullElse(keys.get(key), Bytes.EMPTY);
+        int length = Math.addExact(start.length(), part.length());
+        keys.reserve(length);
+        byte[] joined = new byte[length];
+        start.copyTo(joined, 0);
+        part.copyTo(joined, start.length());
+        var _ = keys.put(key, Bytes.of(joined));
+        return Reply.OK;
     }
 
     /** The row grows with the file, so that no snapshot or backup meanwhile names bytes that do not exist. */
@@ -253,16 +333,40 @@ public final class RestoreCommands {
         long commands = args.longAt(3);
         return (keys, _) -> {
             RestoreLock now = lockOf(keys);
-            if (!now.isAt(id, Stage.LOADING) || now.commands() != commands) {
-                return reply(now);
-            }
-            Reply released = release(keys, now.at(Stage.RESTORED, commands));
-            KeyOwnership partial = keys.partialOwnership();
-            if (keys.hiddenBytes() > 0 && (partial == null || partial.isMain())) {
-                onRestored.forEach(adapt -> adapt.accept(keys.hiddenKeys()));
-            }
-            return released;
+            return now.isAt(id, Stage.LOADING) && now.commands() == commands ? complete(keys, onRestored) : reply(now);
         };
+    }
+
+    private static Mutation prepare(Args args) {
+        long id = args.longAt(2);
+        long commands = args.longAt(3);
+        return (keys, _) -> {
+            RestoreLock now = lockOf(keys);
+            return now.isAt(id, Stage.LOCKED) && now.commands() == commands
+                    ? put(keys, now.at(Stage.PREPARED, commands))
+                    : reply(now);
+        };
+    }
+
+    private static Mutation swap(Args args, List<Consumer<MeteredKeyspace>> onRestored) {
+        long id = args.longAt(2);
+        return (keys, _) -> {
+            if (!lockOf(keys).isAt(id, Stage.PREPARED)) {
+                return reply(lockOf(keys));
+            }
+            keys.replaceWithStaged();
+            return complete(keys, onRestored);
+        };
+    }
+
+    private static Reply complete(Keyspace keys, List<Consumer<MeteredKeyspace>> onRestored) {
+        RestoreLock now = lockOf(keys);
+        Reply released = release(keys, now.at(Stage.RESTORED, now.commands()));
+        KeyOwnership partial = keys.partialOwnership();
+        if (keys.hiddenBytes() > 0 && (partial == null || partial.isMain())) {
+            onRestored.forEach(adapt -> adapt.accept(keys.hiddenKeys()));
+        }
+        return released;
     }
 
     /** Blocked clients could not see their keys while the lock was held. */

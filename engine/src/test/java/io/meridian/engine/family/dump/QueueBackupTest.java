@@ -34,12 +34,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue in exports, and in the backups and restores of one database. */
 class QueueBackupTest {
     private static final String GROUP = "us/0";
     private static final Layout LAYOUT = Layout.first(GROUP);
     private static final SigningKeys KEYS = new SigningKeys("secret-1", "secret-2");
+
+    private static final int LINE_BYTES_MAX = 20_000;
 
     private final TestQueue queue = new TestQueue();
     private long restores;
@@ -66,7 +70,8 @@ class QueueBackupTest {
         long count;
 
         Loader read(byte[] backup, int level) throws IOException {
-            var _ = new RdbImport(new ByteArrayInputStream(backup), 1 << 20, new ValueCheck(level, 1 << 20), this)
+            var _ = new RdbImport(
+                            new ByteArrayInputStream(backup), LINE_BYTES_MAX, new ValueCheck(level, 1 << 20), this)
                     .read();
             return this;
         }
@@ -83,6 +88,11 @@ class QueueBackupTest {
         }
 
         @Override
+        public void moreOfHidden(Bytes key, Bytes part) {
+            line(RestoreCommands.MORE_NUMBER, List.of(key, part));
+        }
+
+        @Override
         public void skipped(long number, Bytes key, String reason) {
             problems.add(reason);
         }
@@ -93,16 +103,26 @@ class QueueBackupTest {
     }
 
     private void restore(byte[] backup) throws IOException {
-        Loader loader = new Loader().read(backup, FeatureLevels.LEVEL_3);
+        restore(backup, false);
+    }
+
+    private void restore(byte[] backup, boolean isInPlace) throws IOException {
+        Loader loader = new Loader().read(backup, FeatureLevels.KNOWN.highest());
+        assertThat(loader.problems).isEmpty();
         long id = ++restores;
         send(RestoreCommands.lockLine(id, id - 1, GROUP, LAYOUT, Bytes.EMPTY));
         assertThat(queue.nextAlarm()).isEqualTo(Alarms.NEVER);
-        send(RestoreCommands.flushLine(id));
-        send(RestoreCommands.loadLine(id, 0, loader.batch.toBytes()));
+        if (isInPlace) {
+            send(RestoreCommands.flushLine(id));
+            send(RestoreCommands.loadLine(id, 0, loader.batch.toBytes()));
+        } else {
+            send(RestoreCommands.stageLine(id, 0, loader.batch.toBytes()));
+            send(RestoreCommands.prepareLine(id, loader.count));
+        }
         assertThat(queue.nextAlarm()).isEqualTo(Alarms.NEVER);
         assertThatThrownBy(queue::claim).hasMessage(Errors.DATABASE_RESTORING.line());
         assertThatThrownBy(queue::state).hasMessage(Errors.DATABASE_RESTORING.line());
-        send(RestoreCommands.unlockLine(id, loader.count));
+        send(isInPlace ? RestoreCommands.unlockLine(id, loader.count) : RestoreCommands.swapLine(id));
     }
 
     private void resume() {
@@ -130,7 +150,21 @@ class QueueBackupTest {
     }
 
     @Test
-    void keysAndMessagesReturnToTheSamePointAndTheQueueIsPaused() throws IOException {
+    void aMessageAboveTheCommandLimitIsRestoredInParts() throws IOException {
+        String body = "0123456".repeat(LINE_BYTES_MAX);
+        queue.publish(spec(body));
+        byte[] backup = write(true);
+        queue.publish(spec("later"));
+
+        restore(backup);
+
+        resume();
+        assertThat(bodies(queue.claim())).containsExactly(body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keysAndMessagesReturnToTheSamePointAndTheQueueIsPaused(boolean isInPlace) throws IOException {
         queue.redis.run("SET order 1").is(Reply.OK);
         Receipt sent = queue.publish(spec("sent"));
         Delivery inBackup = queue.claim().getFirst();
@@ -140,7 +174,7 @@ class QueueBackupTest {
         queue.publish(spec("later"));
         List<Delivery> afterBackup = queue.claim();
 
-        restore(backup);
+        restore(backup, isInPlace);
         queue.respond(inBackup, 200);
         afterBackup.forEach(delivery -> queue.respond(delivery, 200));
 
@@ -200,9 +234,13 @@ class QueueBackupTest {
     }
 
     @Test
-    void aCanceledRestoreRingsTheAlarmsAgain() {
+    void aCanceledRestoreRingsTheAlarmsAgain() throws IOException {
+        queue.publish(spec("saved"));
+        Loader loader = new Loader().read(write(true), FeatureLevels.KNOWN.highest());
+        queue.claim().forEach(delivery -> queue.respond(delivery, 200));
         queue.publish(spec("a"));
         send(RestoreCommands.lockLine(1, 0, GROUP, LAYOUT, Bytes.EMPTY));
+        send(RestoreCommands.stageLine(1, 0, loader.batch.toBytes()));
         send(RestoreCommands.cancelLine(1, 1));
 
         assertThat(queue.nextAlarm()).isZero();
@@ -232,8 +270,10 @@ class QueueBackupTest {
     @Test
     void anImportCannotWriteHiddenKeys() throws IOException {
         queue.publish(spec("a"));
-        Bytes batch =
-                new Loader().read(write(true), FeatureLevels.LEVEL_3).batch.toBytes();
+        Bytes batch = new Loader()
+                .read(write(true), FeatureLevels.KNOWN.highest())
+                .batch
+                .toBytes();
         queue.redis.run("MERIDIAN IMPORT-BEGIN 1 MERGE").is(Reply.OK);
 
         Reply reply = queue.redis.reply(

@@ -17,9 +17,12 @@ import io.meridian.engine.topic.group.CoordinatorOperations.ClaimGroups;
 import io.meridian.engine.topic.group.CoordinatorOperations.ConfirmClaim;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands that load topics into a running database. */
 class TopicRestoreTest {
@@ -33,9 +36,10 @@ class TopicRestoreTest {
     private Bytes segmentKey = Bytes.EMPTY;
     private long fence;
     private long loaded;
+    private boolean isInPlace;
 
     @BeforeEach
-    void saveAndEmptyADatabase() {
+    void saveAndLockADatabase() {
         topics.create("clicks", 1);
         topics.append("clicks", 0, topics.batch("a", "b"));
         topics.append("clicks", 0, topics.batch("c"));
@@ -52,7 +56,6 @@ class TopicRestoreTest {
                 .orElseThrow();
         topics.append("clicks", 0, topics.batch("discarded"));
         send(RestoreCommands.lockLine(RESTORE, 0, GROUP, Layout.first(GROUP), Bytes.EMPTY));
-        send(RestoreCommands.flushLine(RESTORE));
     }
 
     private Reply send(Args line) {
@@ -64,7 +67,10 @@ class TopicRestoreTest {
     private Reply load(int number, Bytes key, Bytes value) {
         ByteWriter command = new ByteWriter(64);
         ImportBatch.write(command, number, List.of(key, value));
-        Reply reply = send(RestoreCommands.loadLine(RESTORE, loaded, command.toBytes()));
+        Reply reply = send(
+                isInPlace
+                        ? RestoreCommands.loadLine(RESTORE, loaded, command.toBytes())
+                        : RestoreCommands.stageLine(RESTORE, loaded, command.toBytes()));
         loaded += reply instanceof Reply.Failure ? 0 : 1;
         return reply;
     }
@@ -74,18 +80,46 @@ class TopicRestoreTest {
         rows.forEach((key, value) -> load(HiddenKeyspace.NUMBER, key, value));
     }
 
+    /** The segment that is being restored, as the store finds it among those that need a file. */
     private Segment segment() {
-        return topics.redis.state().topics().segments(0).getFirst();
+        return Objects.requireNonNull(topics.redis.state().topics().segments().get(0))
+                .getLast();
     }
 
     @Test
-    void theRecordsReturnInAHigherEpochAndTheCoordinatorIsFenced() {
+    void aCancelledRestoreKeepsTheOldRecordsAndGivesUpItsOwn() {
+        List<Segment> old = List.copyOf(topics.redis.state().topics().segments(0));
+        loadRows();
+        load(RestoreCommands.BATCH_NUMBER, segmentKey, batches.getFirst());
+        assertThat(topics.redis.state().topics().segments().get(0)).containsExactly(old.getFirst(), segment());
+        long version = topics.redis.state().topics().segmentsVersion();
+
+        send(RestoreCommands.cancelLine(RESTORE, 1));
+
+        assertThat(topics.redis.state().topics().segments().get(0)).isEqualTo(old);
+        assertThat(topics.redis.state().topics().segmentsVersion()).isGreaterThan(version);
+        assertThat(topics.batches("clicks", 0)).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRecordsReturnInAHigherEpochAndTheCoordinatorIsFenced(boolean inPlace) {
+        isInPlace = inPlace;
+        if (isInPlace) {
+            send(RestoreCommands.flushLine(RESTORE));
+        }
         loadRows();
         for (Bytes batch : batches) {
             load(RestoreCommands.BATCH_NUMBER, segmentKey, batch);
             assertThat(topics.fileOf(segment()).length()).isEqualTo(segment().length());
         }
-        send(RestoreCommands.unlockLine(RESTORE, loaded));
+        if (isInPlace) {
+            send(RestoreCommands.unlockLine(RESTORE, loaded));
+        } else {
+            send(RestoreCommands.prepareLine(RESTORE, loaded));
+            send(RestoreCommands.swapLine(RESTORE));
+        }
+        assertThat(topics.redis.state().topics().segments().get(0)).containsExactly(segment());
 
         assertThat(topics.batches("clicks", 0)).isEqualTo(batches);
         assertThat(topics.append("clicks", 0, topics.batch("next")).baseOffset())
