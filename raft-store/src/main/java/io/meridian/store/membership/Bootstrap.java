@@ -8,6 +8,7 @@ import io.meridian.proto.JoinResponse.MemberStatus;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.BootstrapState;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.files.RestoredState;
 import io.meridian.store.raft.RaftConfiguration;
 import io.meridian.store.time.NodeClock;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * it out of the group until all of them remember the id; see {@link BootstrapState}.
  *
  * <p>A sole voter is remembered by the learners instead, which hold copies of the data that it would start without.
+ * A restored one asks no one: a restore creates a cluster with an unused name, so it cannot have lost a disk.
  * Several voters that are all empty first ask the learners for such copies; see {@link LearnerCopies}.
  */
 public final class Bootstrap implements JoinClient.Listener {
@@ -79,7 +81,8 @@ public final class Bootstrap implements JoinClient.Listener {
         this.isSoleVoter = isVoter && membership.initialVoters().size() == 1;
         Set<String> others = new HashSet<>(isSoleVoter ? membership.nodes() : membership.initialVoters());
         others.remove(self);
-        this.state = new AtomicReference<>(BootstrapState.of(folder.replicaId(), isVoter ? others : Set.of()));
+        boolean mustAsk = isVoter && !(isSoleVoter && new RestoredState(folder.directory()).exists());
+        this.state = new AtomicReference<>(BootstrapState.of(folder.replicaId(), mustAsk ? others : Set.of()));
         this.nodeClock = nodeClock;
     }
 
