@@ -20,6 +20,7 @@ import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Recovers a cluster's groups to one restore point, and checks that they fit each other and a configuration. It holds
@@ -45,6 +47,7 @@ final class CheckedRecovery {
     private final Set<String> saved = new TreeSet<>();
     private final MovedDatabases moved;
     private final Map<String, Optional<Recovery.Chosen>> chosen = new HashMap<>();
+    private final Map<String, KnownMoves> knownMoves = new HashMap<>();
 
     /** Work on a recovered group, whose state is released afterwards. */
     @FunctionalInterface
@@ -267,18 +270,46 @@ final class CheckedRecovery {
     }
 
     /**
-     * The databases whose keys a recovered group has given to a group that is restored with them, each with its
-     * ownership. Rolling back such a switch would let both groups serve the keys.
+     * The databases of a recovered group that another group may own after its own restore, each with those groups, by
+     * their new names. Reads the end of every other group's history.
      */
-    Map<Integer, KeyOwnership> completedSwitches(Recovery.Recovered recovered) throws IOException {
-        Map<Integer, KeyOwnership> switched = new TreeMap<>();
-        for (Map.Entry<Integer, KeyOwnership> own :
-                recovered.state().ownerships().entrySet()) {
-            if (selection.isOfAllGroups() && moved.isTakenOver(own.getKey(), own.getValue())) {
-                switched.put(own.getKey(), own.getValue());
+    Map<Integer, List<String>> contested(String group, Recovery.Recovered recovered) throws IOException {
+        Map<Integer, List<String>> contested = new TreeMap<>();
+        for (Map.Entry<Integer, Layout> served :
+                layoutsServedBy(newNameOf(group), recovered.state()).entrySet()) {
+            for (String other : allGroups) {
+                if (!other.equals(group) && movesOf(other).mayHaveLater(served.getKey(), served.getValue())) {
+                    contested
+                            .computeIfAbsent(served.getKey(), _ -> new ArrayList<>())
+                            .add(newNameOf(other).toString());
+                }
             }
         }
-        return switched;
+        return contested;
+    }
+
+    /** By database, after unfinished moves are rolled back. */
+    private Map<Integer, Layout> layoutsServedBy(GroupId own, GroupState state) {
+        ManagedContents managed = ManagedContents.of(state);
+        Map<Integer, Layout> layouts = new TreeMap<>();
+        Stream.concat(
+                        config.databases().all().stream()
+                                .filter(database -> database.placement().group().equals(own))
+                                .map(Database::id),
+                        managed.records().keySet().stream())
+                .filter(id -> !managed.dropped().get(id))
+                .forEach(id -> layouts.put(id, Layout.first(own.toString())));
+        state.ownerships().forEach((id, ownership) -> layouts.put(id, ownership.layout()));
+        layouts.values().removeIf(layout -> !layout.has(own.toString()));
+        return layouts;
+    }
+
+    private KnownMoves movesOf(String group) throws IOException {
+        if (!knownMoves.containsKey(group)) {
+            progressOf(group).report("looking for moves", 0, 0);
+            knownMoves.put(group, KnownMoves.read(filesOf(group)));
+        }
+        return Objects.requireNonNull(knownMoves.get(group));
     }
 
     private Set<String> savedRegions() {

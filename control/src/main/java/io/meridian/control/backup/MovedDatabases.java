@@ -146,7 +146,7 @@ final class MovedDatabases {
     /** Refuses to roll back a move whose target may have opened and accepted writes that its archive lacks. */
     private void requireNoSwitchIntoGap(Subject database, String group) throws IOException {
         KeyOwnership ownership = of(group).residences().get(database.id());
-        if (ownership == null) {
+        if (ownership == null || ownership.isContested()) {
             return;
         }
         String receiver = ownership.next().receiverSince(ownership.layout()).orElse(null);
@@ -163,16 +163,6 @@ final class MovedDatabases {
                     switched + ", whose archive has a gap at that time: restore all regions with --time "
                             + Instant.ofEpochMilli(of(receiver).millis()));
         }
-    }
-
-    /** Whether a group has released keys, and the backup of their new group shows that it has taken them over. */
-    boolean isTakenOver(int database, KeyOwnership source) throws IOException {
-        String receiver = source.next().receiverSince(source.layout()).orElse(null);
-        if (receiver == null || !saved.contains(receiver)) {
-            return false;
-        }
-        KeyOwnership target = of(receiver).residences().get(database);
-        return target != null && target.layout().generation() >= source.next().generation();
     }
 
     private Layout newest(Subject database, Layout known) throws IOException {

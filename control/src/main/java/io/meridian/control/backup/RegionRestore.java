@@ -4,8 +4,10 @@ package io.meridian.control.backup;
 import io.meridian.control.common.ControlConfig;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
+import io.meridian.proto.DatabaseRecord;
 import io.meridian.store.backup.Recovery;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.membership.RestoredGroups;
@@ -35,6 +37,7 @@ final class RegionRestore {
     private final RestoredGroups unlisted;
     private final boolean isDryRun;
     private final Map<String, Integer> pausedQueues = new TreeMap<>();
+    private final Set<String> contestedNotes = new TreeSet<>();
 
     /** The summary of a written state. The state itself must be released before it is loaded again for verification. */
     private record Unverified(GroupRows.Row row, RestoredReplica.Written written) {}
@@ -91,17 +94,38 @@ final class RegionRestore {
             GroupRows.Row there = alreadyRestored.get(group);
             return there != null ? there : isDryRun ? rehearse(group) : restore(group);
         });
-        return withPausedQueues(outcome);
+        return outcome.state() == Outcome.State.DONE
+                ? new Outcome(outcome.state(), outcome.message() + notes(), outcome.table(), 0, 0)
+                : outcome;
     }
 
-    private Outcome withPausedQueues(Outcome outcome) {
+    private String notes() {
         int paused = pausedQueues.values().stream().mapToInt(Integer::intValue).sum();
-        if (paused == 0 || outcome.state() != Outcome.State.DONE) {
-            return outcome;
-        }
-        String note = "\ndatabases whose queue starts paused: " + paused
-                + ". They accept messages, but deliver none until their owners resume them";
-        return new Outcome(outcome.state(), outcome.message() + note, outcome.table(), 0, 0);
+        return String.join("", contestedNotes)
+                + (paused == 0
+                        ? ""
+                        : "\ndatabases whose queue starts paused: " + paused
+                                + ". They accept messages, but deliver none until their owners resume them");
+    }
+
+    /** Turns a recovered state into the one that the new group starts with. */
+    private void prepare(String group, Recovery.Recovered recovered) throws IOException {
+        pausedQueues.put(
+                group, recovered.prepareRestore(recovery.newNameOf(group).toString(), contested(group, recovered)));
+    }
+
+    /** See {@link CheckedRecovery#contested}; also notes the databases for the operator. */
+    private Map<Integer, List<String>> contested(String group, Recovery.Recovered recovered) throws IOException {
+        Map<Integer, List<String>> contested = recovery.contested(group, recovered);
+        Map<Integer, DatabaseRecord> records =
+                ManagedContents.of(recovered.state()).records();
+        contested.forEach((id, contenders) -> Optional.ofNullable(records.get(id))
+                .map(DatabaseRecord::getName)
+                .or(() -> config.databases().find(id).map(Database::name))
+                .ifPresent(name -> contestedNotes.add("\ndatabase " + name + " may be restored in " + contenders
+                        + " too, after a later move, and is not served until those groups run. To continue without"
+                        + " them: 'admin recover-keys " + name + "'")));
+        return contested;
     }
 
     /**
@@ -157,7 +181,7 @@ final class RegionRestore {
             throws IOException, StoreException {
         GroupRows.Row row = GroupRows.Row.of(recovered);
         if (replicaOf(group).exists()) {
-            pausedQueues.put(group, recovered.prepareRestore(recovery.completedSwitches(recovered)));
+            prepare(group, recovered);
             replicaOf(group).requireSame(recovered.state());
             rows.put(group, row);
         }
@@ -208,6 +232,7 @@ final class RegionRestore {
         return recovery.with(group, recovered -> {
             recovery.addMovedSegments(recovered);
             recovered.checkFiles(recovery.progressOf(group));
+            var _ = contested(group, recovered);
             return GroupRows.Row.of(recovered);
         });
     }
@@ -223,7 +248,7 @@ final class RegionRestore {
         recovery.addMovedSegments(recovered);
         recovery.progressOf(group).report("writing the state", 0, 0);
         GroupRows.Row row = GroupRows.Row.of(recovered);
-        pausedQueues.put(group, recovered.prepareRestore(recovery.completedSwitches(recovered)));
+        prepare(group, recovered);
         recovered.sleepers().sleepAgain(recovered.state());
         RestoredReplica.Written written = replicaOf(group).write(recovered.state(), recovered.sleepers());
         recovered.segments().writeTo(written.segments(), recovered.state(), recovery.progressOf(group));

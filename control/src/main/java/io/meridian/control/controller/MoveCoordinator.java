@@ -84,6 +84,21 @@ public final class MoveCoordinator {
         return find(group).isPresent();
     }
 
+    /**
+     * Whether the cluster lacks a group, and no node has restored it and waits to add it. Blocks for a few seconds at
+     * most.
+     */
+    public boolean staysAbsent(String group) {
+        if (exists(group)) {
+            return false;
+        }
+        GroupId id = GroupId.parse(group);
+        ReplicaReports reports = loader.collectReports(false);
+        return !exists(group)
+                && !reports.reservedNames().contains(id)
+                && reports.topology().nodesOf(id.home()).stream().allMatch(node -> reports.responds(node.id()));
+    }
+
     private Optional<Group> find(String group) {
         return loader.topology().findGroup(GroupId.parse(group));
     }

@@ -91,6 +91,7 @@ public final class MoveOperations {
                 throw new RefusedException("another operation is in progress: "
                         + inProgress.get().getDescription() + ". Wait for it, or see 'admin cancel-move'");
             }
+            replicaReports.requireNoRestoredGroupWith(database.id());
             Layout from = layouts.newestRouted(database, now);
             String source = from.groupOf(Bytes.of(prefix));
             String target = targetOf(to, database, source, from, replicaReports);

@@ -8,6 +8,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.router.route.InternalProposer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,21 +54,29 @@ final class Fallback {
         Map<String, GroupSteps> groups = new TreeMap<>();
         Map<String, KeyOwnership> residences = new TreeMap<>();
         KeyCopies copies = new KeyCopies(known, residences);
-        Layout asked;
-        do {
-            // A group may return a later layout that names more groups.
-            asked = copies.layout();
+        Set<String> seen = new HashSet<>();
+        while (true) {
+            // An answer may name more groups: in a later layout, or as contenders.
+            Set<String> contenders = residences.values().stream()
+                    .flatMap(ownership -> ownership.contenders().stream())
+                    .collect(Collectors.toSet());
             Set<String> names = new TreeSet<>(others);
-            names.addAll(KeyCopies.groupsOf(database.firstLayout(), asked));
+            names.addAll(KeyCopies.groupsOf(database.firstLayout(), copies.layout()));
+            names.addAll(contenders);
+            names.removeAll(seen);
+            if (names.isEmpty()) {
+                break;
+            }
+            seen.addAll(names);
             for (String group : names) {
-                if (moves.exists(group) && !groups.containsKey(group)) {
+                if (moves.exists(group)) {
                     GroupSteps steps = new GroupSteps(proposer, group, database.id());
                     residences.put(group, steps.query(database.firstLayout()));
                     groups.put(group, steps);
                 }
             }
-            copies = new KeyCopies(asked, residences);
-        } while (!copies.layout().equals(asked));
+            copies = new KeyCopies(copies.layout(), residences);
+        }
         return new Fallback(database, moves, groups, copies);
     }
 
@@ -98,6 +108,9 @@ final class Fallback {
         if (gaps.isEmpty()) {
             return;
         }
+        if (!acceptsLoss) {
+            requireContendersAsked();
+        }
         for (KeyCopies.Gap gap : gaps) {
             if (gap.copy().isEmpty() && !acceptsLoss && !isFailedOver(gap.owner())) {
                 throw MoveException.fatal("group " + gap.owner() + " lacks " + gap.keys() + " of database "
@@ -113,6 +126,18 @@ final class Fallback {
         describe().forEach(line -> LOG.warn("database {}: {}", database.name(), line));
         for (String group : next.groups()) {
             serve(Objects.requireNonNull(groups.get(group)), next);
+        }
+    }
+
+    /** A restored group that the cluster has yet to add may have the newest copy. */
+    private void requireContendersAsked() {
+        for (GroupSteps group : groups.values()) {
+            for (String contender : group.ownership().contenders()) {
+                if (!groups.containsKey(contender) && !moves.staysAbsent(contender)) {
+                    throw MoveException.retryable("database " + database.name() + " waits for the restored group "
+                            + contender + ": see 'admin recover-keys'");
+                }
+            }
         }
     }
 

@@ -41,20 +41,26 @@ final class KeyCopier implements AutoCloseable {
         return !source.with(_ -> outbound.isScanComplete());
     }
 
-    /** Copies the keys that changed since they were copied; concurrent changes may be left for the next round. */
-    void copyChanges() {
-        long largestBytes = 0;
-        int left = source.with(_ -> outbound.changedCount());
-        while (left > 0) {
+    /**
+     * Ends the scan with the first round, after which the copy is complete. Most changes go ahead in small batches,
+     * because a long scan leaves many.
+     */
+    void completeCopy() {
+        for (int left = source.with(_ -> outbound.changedCount()); left > 0; ) {
             OutboundKeys.Batch batch = take(_ -> outbound.takeChanged());
-            if (batch.largestBytes() > largestBytes) {
-                largestBytes = batch.largestBytes();
-                largest = "'" + batch.largestKey() + "' with " + largestBytes + " bytes";
-            }
             left -= batch.size();
             send(batch);
         }
-        send(take(outbound::takeAuxiliaryState));
+        copyChanges();
+    }
+
+    /** Copies a round: everything that changed since it was copied, which the target applies at once. */
+    void copyChanges() {
+        OutboundKeys.Batch batch = take(outbound::takeRound);
+        if (batch.largestBytes() > 0) {
+            largest = "'" + batch.largestKey() + "' with " + batch.largestBytes() + " bytes";
+        }
+        send(batch);
     }
 
     /** Whether so many keys have changed that the next round must not wait. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Fences a group that still serves moved keys because a failover lost its half of the switch (ADR 0065). The group
+ * Fences a group that still serves moved keys because a failover or a restore lost its half of the switch (ADR 0065). The group
  * keeps its old keys.
  *
  * <p>Writes that it acknowledged for them in the meantime must be saved as lost writes, by any node. Until then its
@@ -45,7 +45,7 @@ final class LateFence {
         group.sweep();
         Optional<Layout.Fence> mark = of(before)
                 .or(() -> before.next().assignsMoreTo(before.group(), effective)
-                        ? markFor(group.entry(), effective, moves)
+                        ? Optional.of(markFor(group.entry(), effective, moves))
                         : Optional.empty());
         group.leaveAgain(mark.map(effective::with).orElseGet(() -> effective.withoutFenceOf(before.group())));
     }
@@ -56,16 +56,14 @@ final class LateFence {
                 group.ownership().next().withoutFenceOf(group.ownership().group()));
     }
 
-    /** Empty after a restore, whose log cannot be compared with the original fence. */
-    private static Optional<Layout.Fence> markFor(Layout.Fence now, Layout effective, MoveCoordinator moves) {
-        Optional<Layout.Fence> original = effective.fences().stream()
-                .filter(fence -> fence.group().equals(now.group()))
-                .findFirst();
-        if (original.isPresent() && original.get().incarnation() != now.incarnation()) {
-            return Optional.empty();
-        }
-        long index =
-                original.map(moves::lastKeptUpTo).orElse(OptionalLong.empty()).orElse(UNKNOWN);
-        return Optional.of(new Layout.Fence(now.group(), now.incarnation(), index, now.epoch()));
+    /** After a restore the log cannot be compared with the original fence. */
+    private static Layout.Fence markFor(Layout.Fence now, Layout effective, MoveCoordinator moves) {
+        long index = effective.fences().stream()
+                .filter(fence -> fence.group().equals(now.group()) && fence.incarnation() == now.incarnation())
+                .findFirst()
+                .map(moves::lastKeptUpTo)
+                .orElse(OptionalLong.empty())
+                .orElse(UNKNOWN);
+        return new Layout.Fence(now.group(), now.incarnation(), index, now.epoch());
     }
 }

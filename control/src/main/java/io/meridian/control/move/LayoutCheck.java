@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 /** Checks the router's layouts against the keys that the local replicas serve. Thread-safe. */
 public record LayoutCheck(
         Catalog catalog, Store store, Supplier<Topology> topology, Layouts layouts, MoveCoordinator moves) {
+    static final String UNSERVED = "keys-unserved";
+
     /**
      * Describes a database whose clients would be routed to a group that no longer has their keys. After a restore only
      * the replicas know of moves, and the router takes a moment to learn of them.
@@ -55,7 +57,11 @@ public record LayoutCheck(
                         && replica.isLeader()
                         && replica.isServing()
                         && lacks(replica, database, effective)) {
-                    found.add(unserved(database, group, "which does not have them, or has released them"));
+                    KeyOwnership ownership = replica.ownerships().get(database.id());
+                    found.add(
+                            ownership != null && ownership.isContested()
+                                    ? Contest.finding(database, ownership)
+                                    : unserved(database, group, "which does not have them, or has released them"));
                 }
             }
         }
@@ -83,7 +89,7 @@ public record LayoutCheck(
     private static Finding unserved(Database database, String group, String why) {
         return new Finding(
                         Severity.CRITICAL,
-                        "keys-unserved",
+                        UNSERVED,
                         "keys of database " + database.name() + " belong to this group, " + why,
                         "After a failover they are recovered once all groups of the database have a "
                                 + "leader. After a restore, restore all regions to the same --time, or see "

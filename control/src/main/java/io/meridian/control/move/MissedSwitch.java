@@ -98,7 +98,12 @@ record MissedSwitch(
                             ownership,
                             mark.index(),
                             steps.entry().index());
-            if (fenced.isEmpty() || !saveWrites(replica, partition, ownership, mark.index(), fenced.get(), folder)) {
+            boolean isSaved =
+                    fenced.isPresent() && saveWrites(replica, partition, ownership, mark.index(), fenced.get(), folder);
+            // A group that a restore left out starts empty, and has usually accepted nothing.
+            boolean hasNothing =
+                    mark.index() == LateFence.UNKNOWN && replica.moveSource().size(partition.database()) == 0;
+            if (!isSaved && !hasNothing) {
                 saveMessages(replica, partition, ownership, folder);
                 saveRecords(replica, partition, ownership, folder);
                 saveKeys(replica, partition, ownership, folder);

@@ -96,6 +96,8 @@ final class MoveAttempt {
             return released(opened.with(sourceSteps.entry()).with(targetSteps.entry()));
         }
         KeyOwnership left = sourceSteps.ownership();
+        requireUncontested(left);
+        requireUncontested(targetSteps.ownership());
         if (left.layout().generation() > from.generation()
                 || (left.next().generation() > from.generation() && !left.next().hasSamePlacement(to))) {
             throw MoveException.fatal("group " + move.getSource() + " has released the keys, but " + move.getTarget()
@@ -112,6 +114,13 @@ final class MoveAttempt {
             LateFence.set(targetSteps, from, moves);
         }
         return released(from);
+    }
+
+    private void requireUncontested(KeyOwnership ownership) {
+        if (ownership.isContested() && from.has(ownership.group())) {
+            throw MoveException.fatal("the restored group " + ownership.group() + " has yet to hear from "
+                    + ownership.contenders() + ", which may have a later copy of the keys: see 'admin doctor'");
+        }
     }
 
     /**
@@ -151,7 +160,12 @@ final class MoveAttempt {
      */
     private void queryBoth() throws InterruptedException {
         adopt(sourceSteps);
-        adopt(targetSteps);
+        if (sourceSteps.ownership().layout().generation() > from.generation()) {
+            // The source has deleted its keys. Adopting would delete what a failover has left of them in the target.
+            var _ = targetSteps.query(moves);
+        } else {
+            adopt(targetSteps);
+        }
     }
 
     /**
@@ -229,9 +243,12 @@ final class MoveAttempt {
             // From here on, the copy itself notices hidden keys that need a higher level.
             requireLevel(source, target);
             requireNoChangeFeed(source);
+            // Users and functions go first: a failover may have to continue with only some of the keys.
+            copy.copyChanges();
             while (copy.copyNextBatch()) {
                 moves.progress("copying keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }
+            copy.completeCopy();
             if (!from.main().equals(to.main())) {
                 awaitSegments(keys, target, copy, repair);
             }

@@ -139,6 +139,7 @@ public final class Mover implements AutoCloseable {
     /** The errors that block unfinished work, for the doctor. */
     public List<Finding> findings() {
         return errors.values().stream()
+                .filter(error -> !error.check().equals(LayoutCheck.UNSERVED)) // reported from the state itself
                 .distinct()
                 .sorted(Comparator.comparing(Finding::problem))
                 .toList();
@@ -333,6 +334,7 @@ public final class Mover implements AutoCloseable {
 
     private void cleanUp(Partition partition, CleanupQueue.Cleanup cleanup) throws InterruptedException {
         switch (cleanup) {
+            case CleanupQueue.Abandoned(KeyOwnership left) when left.isContested() -> settleContest(partition);
             case CleanupQueue.Abandoned(KeyOwnership left) -> rollBack(partition.database(), left);
             case CleanupQueue.Outdated(Layout effective) -> adoptAndSweep(partition, effective);
             case CleanupQueue.Retained(Layout effective) -> {
@@ -366,6 +368,17 @@ public final class Mover implements AutoCloseable {
             }
         }
         Fallback.plan(database, layouts.now(database), proposer, moves).execute(false);
+    }
+
+    private void settleContest(Partition partition) throws InterruptedException {
+        Database database = database(partition);
+        Contest contest = Contest.query(database, partition.group(), proposer, moves);
+        if (!contest.silent().isEmpty()) {
+            log(partition, Contest.finding(database, contest.own().ownership()));
+        } else if (contest.isOpen()) {
+            contest.resume();
+            LOG.info("group {} serves database {}: no group has a later copy", partition.group(), database.name());
+        }
     }
 
     /** Resolves a move that the topology ended while another mover was switching. */

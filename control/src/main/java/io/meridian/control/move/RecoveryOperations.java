@@ -6,12 +6,14 @@ import io.meridian.control.controller.MoveOperations;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.router.Router;
+import io.meridian.router.route.InternalProposer;
 import io.meridian.store.Store;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,14 +81,43 @@ public record RecoveryOperations(Catalog catalog, Store store, Router router, Mo
             return Outcome.refused(
                     "keys of database " + database.name() + " are moving: wait for that, or see 'admin cancel-move'");
         }
-        Fallback fallback = Fallback.plan(database, router.layouts().now(database.id()), router.newProposer(), moves);
-        List<String> lines = fallback.describe();
+        Layout known = router.layouts().now(database.id());
+        InternalProposer proposer = router.newProposer();
+        List<String> lines = resumeContested(database, known, proposer, isDryRun);
         if (lines.isEmpty()) {
-            return Outcome.done("all keys of database " + database.name() + " are served");
-        }
-        if (!isDryRun) {
-            fallback.execute(true);
+            Fallback fallback = Fallback.plan(database, known, proposer, moves);
+            lines = fallback.describe();
+            if (lines.isEmpty()) {
+                return Outcome.done("all keys of database " + database.name() + " are served");
+            }
+            if (!isDryRun) {
+                fallback.execute(true);
+            }
         }
         return Outcome.done(String.join("\n", lines) + (isDryRun ? "\nnothing was changed" : "\ndone"));
+    }
+
+    /** Lets restored groups serve a database without waiting for their contenders; returns a line for each. */
+    private List<String> resumeContested(Database database, Layout known, InternalProposer proposer, boolean isDryRun)
+            throws InterruptedException {
+        List<String> lines = new ArrayList<>();
+        for (GroupView view : router.views()) {
+            KeyOwnership ownership = view.ownerships().get(database.id());
+            if (ownership == null
+                    || !ownership.isContested()
+                    || known.generation() > ownership.layout().generation()) {
+                continue;
+            }
+            Contest contest = Contest.query(database, view.group(), proposer, moves);
+            if (contest.isOpen()) {
+                lines.add("group " + view.group() + " serves its restored keys without waiting for "
+                        + ownership.contenders() + ". If one of those starts with a later copy, that copy replaces"
+                        + " them, and they are saved in store/lost");
+                if (!isDryRun) {
+                    contest.resume();
+                }
+            }
+        }
+        return lines;
     }
 }

@@ -51,26 +51,6 @@ final class MovedDatabasesTest {
                 .hasMessageContaining("eu/1");
     }
 
-    @Test
-    void aSwitchIsKeptOnlyIfTheTargetsBackupShowsIt() throws Exception {
-        Layout first = database().firstLayout();
-        Layout moved = first.moved(Bytes.EMPTY, "eu/1");
-        KeyOwnership left = new KeyOwnership(first.main(), first, moved, KeyOwnership.Stage.LEFT, 1, 0);
-        KeyOwnership arriving = KeyOwnership.initial("eu/1", first).at(KeyOwnership.Stage.ARRIVING);
-        KeyOwnership serving = arriving.at(KeyOwnership.Stage.SETTLED, moved, moved);
-
-        assertThat(withTarget("eu/1", Map.of(0, serving)).isTakenOver(0, left)).isTrue();
-        assertThat(withTarget("eu/1", Map.of(0, arriving)).isTakenOver(0, left)).isFalse();
-        assertThat(withTarget("eu/1", Map.of()).isTakenOver(0, left)).isFalse();
-        assertThat(withTarget("eu/2", Map.of(0, serving)).isTakenOver(0, left)).isFalse();
-        assertThat(withTarget("eu/1", Map.of(0, serving)).isTakenOver(0, left.at(KeyOwnership.Stage.SETTLED)))
-                .isFalse();
-    }
-
-    private static MovedDatabases withTarget(String group, Map<Integer, KeyOwnership> ownerships) {
-        return new MovedDatabases(Set.of(group), _ -> new Summary(ownerships, 2_000, false, 1, new BitSet(), Set.of()));
-    }
-
     private static Database database() {
         return new Database(
                 "default",

@@ -22,6 +22,7 @@ import io.meridian.engine.keyspace.Databases;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.GroupTopics;
 import io.meridian.engine.keyspace.Keyspace;
+import io.meridian.engine.keyspace.NumberedKeyspace;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.keyspace.ReadContext;
@@ -31,6 +32,7 @@ import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.usage.MeteredKeyspace;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -108,16 +110,16 @@ public final class GroupState {
      */
     public void resetForRestore() {
         keys.auxiliary().metadata(MetadataDocument.NONE);
-        // A second call must not roll back a switch that was kept after the first.
+        // A second call must not roll back an ownership that was contested after the first.
         if (incarnation != 0) {
             keys.auxiliary().ownerships().rollBackMoves();
         }
         incarnation = 0;
     }
 
-    /** After {@link #resetForRestore}: see {@link io.meridian.engine.placement.KeyOwnerships#keepSwitch}. */
-    public void keepSwitchAfterRestore(int database, KeyOwnership left) {
-        keys.auxiliary().ownerships().keepSwitch(database, left);
+    /** After {@link #resetForRestore}: see {@link KeyOwnership#contestedBy}. It wakes the database. */
+    public void contestAfterRestore(int database, String group, List<String> contenders) {
+        var _ = changeKeyspace(database, keyspace -> keyspace.moveSteps().contest(group, contenders));
     }
 
     /**
@@ -125,13 +127,16 @@ public final class GroupState {
      * the lock of any restore into it. Replicas that make the same calls reach the same state.
      */
     public <T> T changeRestored(int database, Function<MeteredKeyspace, T> change) {
+        return changeKeyspace(database, keyspace -> change.apply(keyspace.hiddenKeys()));
+    }
+
+    private <T> T changeKeyspace(int database, Function<NumberedKeyspace, T> change) {
         keys.beginEntry();
         keys.beginItem(database);
         keys.residency().enter(database, true);
         keys.suspendsExpiry(true);
         try {
-            return change.apply(
-                    keys.keyspace(database, 0, epochMillis, appliedIndex).hiddenKeys());
+            return change.apply(keys.keyspace(database, 0, epochMillis, appliedIndex));
         } finally {
             keys.suspendsExpiry(false);
             keys.residency().leave();

@@ -172,6 +172,16 @@ public final class MoveSteps {
         return left;
     }
 
+    /** Makes a restored state stop serving the database; see {@link KeyOwnership#contestedBy}. */
+    public KeyOwnership contest(String group, List<String> contenders) {
+        KeyOwnership now = ownerships.all().getOrDefault(database, KeyOwnership.initial(group, Layout.first(group)));
+        // The group will resume as settled, so it must have no foreign keys.
+        while (now.stage() == Stage.SWEEPING) {
+            now = sweep();
+        }
+        return put(now.contestedBy(contenders));
+    }
+
     /** Stores a higher leader epoch for the database's topics, if it has any. */
     private void changeLeaderEpoch(IntUnaryOperator lowest) {
         TopicTotals before = keys.databases().topics.totals(database);

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the keys that are moving out of a group while clients keep changing them.
  *
- * <p>It scans all keys once, then repeatedly returns those that changed after they were read. It is not replicated, and
- * does not block snapshots.
+ * <p>It scans all keys once, then repeatedly returns those that changed after they were read. The target applies a batch
+ * as a whole, so after each {@linkplain #takeRound round} its copy is the source's state at one instant. It is not
+ * replicated, and does not block snapshots.
  *
  * <p>One thread calls every method except {@link Batch#writeTo} under the group's shared lock. The applier reports
  * changes under the exclusive lock.
@@ -222,10 +223,14 @@ public final class OutboundKeys {
         return changed.size();
     }
 
-    /** Takes a batch of changed keys, oldest change first. */
+    /** Takes a batch of changed keys, oldest change first. After the first round, it would tear the copy. */
     public Batch takeChanged() {
+        return takeChanged(BATCH_BYTES);
+    }
+
+    private Batch takeChanged(long bytesMax) {
         Batch batch = new Batch(keys.aheadMillis());
-        for (Iterator<Effects.Name> names = changed.iterator(); names.hasNext() && batch.bytes < BATCH_BYTES; ) {
+        for (Iterator<Effects.Name> names = changed.iterator(); names.hasNext() && batch.bytes < bytesMax; ) {
             Effects.Name name = names.next();
             names.remove();
             changedBytes -= NAME_BYTES + name.key().length();
@@ -236,12 +241,13 @@ public final class OutboundKeys {
     }
 
     /**
-     * Takes the database's auxiliary state that the target group may not have yet.
+     * Takes all changed keys and the auxiliary state that the target group may not have yet, in one batch. Once the
+     * scan is complete, that makes the copy complete.
      *
      * @param epochMillis the time of the last applied entry
      */
-    public Batch takeAuxiliaryState(long epochMillis) {
-        Batch batch = new Batch(keys.aheadMillis());
+    public Batch takeRound(long epochMillis) {
+        Batch batch = takeChanged(Long.MAX_VALUE);
         AuxiliaryState auxiliary = keys.auxiliary();
         ScriptCache.Frozen scripts = auxiliary.scripts(database).frozen();
         // A group that already has keys of this database has received every loaded script and function.
@@ -249,30 +255,30 @@ public final class OutboundKeys {
             takenScripts = scripts;
             batch.add(MovedBatch.SCRIPTS, scripts::writeTo);
         }
-        // Level 3 items are sent only after the keys were released. They cannot change any more by then, and the mover
-        // has compared the groups' feature levels since.
-        boolean hasLeft = auxiliary.ownerships().isAt(database, KeyOwnership.Stage.LEFT);
-        if (hasLeft && !from.groups().stream().allMatch(to::has)) {
+        // The mover compares the groups' feature levels when the copy starts, and again once the keys were released.
+        boolean hasLevel3 =
+                initialLevel >= FeatureLevels.LEVEL_3 || auxiliary.ownerships().isAt(database, KeyOwnership.Stage.LEFT);
+        if (hasLevel3 && !from.groups().stream().allMatch(to::has)) {
             auxiliary
                     .storage()
                     .find(database)
                     .ifPresent(history -> batch.add(MovedBatch.STORAGE, history.copy()::writeTo));
         }
-        if (hasLeft && hasTakenHidden && isScanComplete() && changed.isEmpty()) {
+        if (hasTakenHidden && isScanComplete()) {
             batch.add(HiddenKeyspace.NUMBER, KeyEntry.absent(HiddenKeys.INCOMPLETE));
         }
         if (movesMain()) {
             batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);
             UsageByDay usage = auxiliary.usage(database).copy();
             batch.add(MovedBatch.USAGE, usage::writeTo);
-            if (hasLeft && usage.hasExtras()) {
+            if (hasLevel3 && usage.hasExtras()) {
                 batch.add(MovedBatch.USAGE_EXTRAS, usage::writeExtrasTo);
             }
             QueueUsage queue = auxiliary.queueUsage(database);
-            if ((hasLeft || hasTakenHidden) && !queue.isEmpty()) {
+            if (hasLevel3 && !queue.isEmpty()) {
                 batch.add(MovedBatch.QUEUE_USAGE, queue::writeTo);
             }
-            if (hasLeft || hasTakenHidden) {
+            if (hasLevel3) {
                 auxiliary.topicUsage(database).ifPresent(topics -> batch.add(MovedBatch.TOPIC_USAGE, topics::writeTo));
             }
             auxiliary.nonces(database).ifPresent(nonces -> batch.add(MovedBatch.NONCES, nonces.frozen()));

@@ -6,6 +6,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * One group's ownership of the keys of a database that has moved or is moving. Replicated and immutable.
@@ -55,6 +56,30 @@ public record KeyOwnership(String group, Layout layout, Layout next, Stage stage
     /** Whether this is the database's main group, which has its users and usage counters. */
     public boolean isMain() {
         return next.main().equals(group);
+    }
+
+    /**
+     * The ownership of a restored group that serves no key until it has asked these groups, whose backups show later
+     * moves (ADR 0065).
+     *
+     * <p>It has the form of an unfinished switch, so that every feature level can store it. Its fences name the groups,
+     * and have the index 0, which no entry has.
+     */
+    public KeyOwnership contestedBy(List<String> groups) {
+        List<Layout.Fence> fences =
+                groups.stream().map(other -> new Layout.Fence(other, 0, 0, 0)).toList();
+        return at(Stage.LEFT, layout, new Layout(layout.generation() + 1, groups.getFirst(), List.of(), fences));
+    }
+
+    /** The groups that were given to {@link #contestedBy}; empty for any other ownership. */
+    public List<String> contenders() {
+        return stage == Stage.LEFT && next.fences().stream().allMatch(fence -> fence.index() == 0)
+                ? next.fences().stream().map(Layout.Fence::group).toList()
+                : List.of();
+    }
+
+    public boolean isContested() {
+        return !contenders().isEmpty();
     }
 
     public KeyOwnership at(Stage other, Layout current, Layout serving) {

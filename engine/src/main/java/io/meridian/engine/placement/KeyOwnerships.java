@@ -107,7 +107,7 @@ public final class KeyOwnerships {
     /**
      * Rolls back unfinished moves in a state that was restored from a backup.
      *
-     * <p>If the other group did take over the keys, it has the higher generation, and this group gives them up again.
+     * <p>If the other group may have taken over the keys, the restore then marks them as contested.
      */
     public void rollBackMoves() {
         all.forEach((database, was) -> {
@@ -117,18 +117,6 @@ public final class KeyOwnerships {
                 put(database, was.at(KeyOwnership.Stage.SWEEPING));
             }
         });
-    }
-
-    /**
-     * Undoes {@link #rollBackMoves} for a switch that the other group has completed.
-     *
-     * @param left the ownership before the rollback
-     */
-    public void keepSwitch(int database, KeyOwnership left) {
-        // The group's own fence refers to the log from before the restore.
-        put(
-                database,
-                left.at(KeyOwnership.Stage.LEFT, left.layout(), left.next().withoutFenceOf(left.group())));
     }
 
     /** Captures the current state, and returns an action that writes {@code ownership count:varint chunk:bytes*}. */

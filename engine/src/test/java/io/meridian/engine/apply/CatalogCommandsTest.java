@@ -343,7 +343,7 @@ class CatalogCommandsTest {
     void theCopyTravelsWithAMoveAndLeavesTheSource() {
         OutboundKeys outbound = beginMove();
         us.step(Step.LEAVE, MOVED);
-        eu.receive(outbound.takeAuxiliaryState(0));
+        eu.receive(outbound.takeRound(0));
         eu.step(Step.OPEN, MOVED);
         assertThat(us.copyOf(SHOP)).as("the old keys may still be needed").isEqualTo(copy(2, 1));
 
@@ -360,7 +360,7 @@ class CatalogCommandsTest {
     void aMoveDoesNotUndoARotationThatOvertakesIt() {
         OutboundKeys outbound = beginMove();
         us.run(SHOP, "ACL SETUSER default on");
-        OutboundKeys.Batch late = outbound.takeAuxiliaryState(0);
+        OutboundKeys.Batch late = outbound.takeRound(0);
         eu.open(SHOP, copy(3, 2));
 
         eu.receive(late);

@@ -411,7 +411,7 @@ class ChangeFeedTest {
             send(outbound.takeNext(), target);
         }
         send(outbound.takeChanged(), target);
-        send(outbound.takeAuxiliaryState(group.millis), target);
+        send(outbound.takeRound(group.millis), target);
         step(target, "eu/0", Step.OPEN, to);
         outbound.close();
         for (TopicReplicas each : List.of(group, target)) {

@@ -162,7 +162,7 @@ class GroupTopicsTest {
             assertThatThrownBy(() -> group.run(new Maintain())).hasMessage(Errors.KEYS_MOVING.line());
         }
 
-        revision = receive(target, revision, outbound.takeAuxiliaryState(0));
+        revision = receive(target, revision, outbound.takeRound(0));
         var _ = send(target, MoveCommands.line(Step.OPEN, "eu/0", revision, to));
         outbound.close();
         assertThat(arriving.segments(0)).hasSameSizeAs(segments).allMatch(Segment::isSealed);

@@ -207,7 +207,7 @@ class LeaderEpochsTest {
         }
         var _ = send(topics, MoveCommands.line(Step.LEAVE, "us/0", sourceRevision, TO));
         revision = receive(target, revision, outbound.takeChanged());
-        revision = receive(target, revision, outbound.takeAuxiliaryState(0));
+        revision = receive(target, revision, outbound.takeRound(0));
         var _ = send(target, MoveCommands.line(Step.OPEN, "eu/0", revision, TO));
     }
 }

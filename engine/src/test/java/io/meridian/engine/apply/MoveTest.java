@@ -11,6 +11,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.acl.SignatureCommands;
@@ -165,7 +166,7 @@ class MoveTest {
         while (outbound.changedCount() > 0) {
             send(outbound.takeChanged());
         }
-        send(outbound.takeAuxiliaryState(us.state.epochMillis()));
+        send(outbound.takeRound(us.state.epochMillis()));
     }
 
     private void end(OutboundKeys outbound, Layout to) {
@@ -331,18 +332,53 @@ class MoveTest {
     }
 
     @Test
-    void aRestoreCanKeepASwitchThatTheOtherGroupHasCompleted() {
+    void aContestedDatabaseIsNotServedUntilItsGroupResumes() {
         us.run("SET a 1");
-        copy(begin(MOVED));
-        KeyOwnership left = us.step(Step.LEAVE, MOVED);
 
         us.state.resetForRestore();
-        us.state.keepSwitchAfterRestore(0, left);
+        us.state.contestAfterRestore(0, us.name, List.of("eu/0", "west/0"));
         us.state.resetForRestore();
+        us.restart();
 
-        assertThat(us.run("SET a 2")).isInstanceOf(Reply.Failure.class);
-        assertThat(us.state.ownerships().values()).noneMatch(KeyOwnership::servesAny);
-        assertThat(us.state.size()).as("it keeps the old keys").isOne();
+        assertThat(us.run("SET a 2")).isEqualTo(Errors.KEYS_MOVING);
+        assertThat(us.run("GET a")).isEqualTo(Errors.KEYS_MOVING);
+        assertThat(us.step(Step.SWEEP, FIRST).contenders()).containsExactly("eu/0", "west/0");
+        assertThat(us.step(Step.STAY, FIRST).isContested()).isFalse();
+        assertThat(us.run("GET a")).isEqualTo(Reply.Bulk.of("1"));
+    }
+
+    @Test
+    void aContestedGroupResumesWithoutTheKeysThatItWasSweeping() {
+        us.run("MSET eu:1 1 us:1 1");
+        OutboundKeys outbound = begin(PLACED);
+        us.step(Step.LEAVE, PLACED);
+        copy(outbound);
+        us.step(Step.ADOPT, PLACED);
+
+        us.state.resetForRestore();
+        us.state.contestAfterRestore(0, us.name, List.of("eu/0"));
+        us.step(Step.SWEEP, PLACED);
+        us.step(Step.STAY, PLACED);
+
+        assertThat(us.state.size()).isOne();
+        assertThat(us.run("GET us:1")).isEqualTo(Reply.Bulk.of("1"));
+    }
+
+    @Test
+    void dbsizeCountsEachKeyOnceWhileAPrefixMoves() {
+        us.run("MSET eu:1 1 eu:2 1 us:1 1");
+        OutboundKeys outbound = begin(PLACED);
+        us.step(Step.LEAVE, PLACED);
+        copy(outbound);
+        eu.step(Step.OPEN, PLACED);
+
+        Args line = Args.of("DBSIZE");
+        RequestPolicy.markSentToAll(line, PLACED);
+        Command.Query size =
+                ((Command.Read) AllCommands.TABLE.require(line)).parser().parse(line);
+
+        assertThat(size.answer(us.state.view(0, 0, millis, 0))).isEqualTo(Reply.Int.of(1));
+        assertThat(size.answer(eu.state.view(0, 0, millis, 0))).isEqualTo(Reply.Int.of(2));
     }
 
     @Test

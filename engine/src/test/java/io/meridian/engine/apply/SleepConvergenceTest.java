@@ -227,7 +227,7 @@ class SleepConvergenceTest {
         }
         step(database, Step.LEAVE, away);
         ByteWriter last = new ByteWriter(64);
-        outbound.takeAuxiliaryState(millis).writeTo(last);
+        outbound.takeRound(millis).writeTo(last);
         batches.add(last.toBytes());
         outbound.close();
         step(database, Step.ADOPT, away);

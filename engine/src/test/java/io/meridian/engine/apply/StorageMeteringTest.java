@@ -147,7 +147,7 @@ class StorageMeteringTest {
             send(target, outbound.takeNext());
         }
         send(target, outbound.takeChanged());
-        send(target, outbound.takeAuxiliaryState(source.millis()));
+        send(target, outbound.takeRound(source.millis()));
     }
 
     private static void send(Group target, OutboundKeys.Batch batch) {
@@ -402,7 +402,7 @@ class StorageMeteringTest {
         OutboundKeys outbound = begin(us, eu, FIRST, MOVED);
         us.step(Step.LEAVE, MOVED);
         ByteWriter out = new ByteWriter(256);
-        outbound.takeAuxiliaryState(us.millis()).writeTo(out);
+        outbound.takeRound(us.millis()).writeTo(out);
         copy(us, eu, outbound);
         eu.state.keys().auxiliary().frozen(0).accept(out);
 

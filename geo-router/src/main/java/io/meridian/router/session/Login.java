@@ -4,6 +4,7 @@ package io.meridian.router.session;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
@@ -14,6 +15,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Provenance;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.router.acl.AclLog;
 import io.meridian.router.acl.AclLog.Denied;
 import io.meridian.router.acl.Credentials;
@@ -50,6 +52,8 @@ public final class Login implements Session.Authentication, Multi.Guard {
     private static final String TOP_LEVEL = "toplevel";
     private static final String IN_TRANSACTION = "multi";
     private static final String IN_SCRIPT = "lua";
+    private static final Reply.Failure CONTESTED = FailureKind.TRYAGAIN.failure(
+            "the database was restored, and waits for a group that may have a later copy; nothing was applied");
 
     private final NodeContext context;
     private final Routing routing;
@@ -341,7 +345,9 @@ public final class Login implements Session.Authentication, Multi.Guard {
         }
         if (now.isProvisional() && !runsWithoutUsers(command.spec())) {
             // Neither the local replica nor a leader has supplied the users.
-            throw new CommandException(RouterErrors.noLeader(route().view()));
+            KeyOwnership ownership = route().view().ownerships().get(now.databaseId());
+            throw new CommandException(
+                    ownership != null && ownership.isContested() ? CONTESTED : RouterErrors.noLeader(route().view()));
         }
         if (!now.permissions().allowsEverything()
                 && !isPermitted(args)

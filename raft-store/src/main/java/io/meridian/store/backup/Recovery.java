@@ -1,34 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SnapshotHeader;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.QueueCommands;
-import io.meridian.engine.placement.KeyOwnership;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Point-in-time recovery of a group's state: loads a backup, checks it against the live replica's digest, and applies
  * the archived entries to it.
  */
 public final class Recovery {
+    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+
     /** More than the clocks of two groups can differ by. */
     private static final long CLOCK_SKEW_MILLIS = 60_000;
 
@@ -67,10 +75,15 @@ public final class Recovery {
         /**
          * Resets the state for its new group, and pauses the queues in it. Sleeping databases that have one wake.
          *
-         * @param switched the ownerships of the databases whose keys another restored group has taken over
+         * @param group its name in the new cluster
+         * @param contested by database: the groups that may be restored with a later layout of it
          * @return how many queues it has paused
          */
-        public int prepareRestore(Map<Integer, KeyOwnership> switched) throws IOException {
+        public int prepareRestore(String group, Map<Integer, List<String>> contested) throws IOException {
+            // The new group counts a queue that has moved.
+            Set<Integer> moved = contested.keySet().stream()
+                    .filter(id -> !state.databases().isMain(id))
+                    .collect(Collectors.toSet());
             // First, because it decides which group has the queue of a database that was moving.
             state.resetForRestore();
             List<Integer> withQueue = new ArrayList<>();
@@ -83,16 +96,17 @@ public final class Recovery {
             try {
                 for (int database : withQueue) {
                     boolean isPaused = state.changeRestored(database, QueueCommands::pauseRestored);
-                    KeyOwnership left = switched.get(database);
-                    // The new group counts a queue that has moved.
-                    paused += isPaused && (left == null || left.isMain()) ? 1 : 0;
+                    paused += isPaused && !moved.contains(database) ? 1 : 0;
+                    sleepers.afterEntry(state);
+                }
+                // Last, so that the queue is paused if the group turns out to own it.
+                for (Map.Entry<Integer, List<String>> database : contested.entrySet()) {
+                    state.contestAfterRestore(database.getKey(), group, database.getValue());
                     sleepers.afterEntry(state);
                 }
             } catch (UncheckedIOException failed) {
                 throw failed.getCause();
             }
-            // Last, so that the queue is paused here too if the other group is not restored and the keys fall back.
-            switched.forEach(state::keepSwitchAfterRestore);
             return paused;
         }
 
@@ -210,6 +224,49 @@ public final class Recovery {
             recovery.sleepers.close();
             return Optional.of(recovery.segments);
         });
+    }
+
+    /**
+     * Shows how each history of a group ends, without loading keys or applying entries: the header of its last usable
+     * backup, and the entries after that. Skips damaged files, beyond which no restore gets either.
+     */
+    public static void scanEnds(
+            GroupFiles files, CommandTable commands, Consumer<GroupState> onHeader, Consumer<Bytes> onEntry)
+            throws IOException {
+        record End(long incarnation, Position position) {}
+        Inventory found = Inventory.read(files);
+        Set<End> scanned = new HashSet<>();
+        for (Inventory.Coverage reach : found.coverages().reversed()) {
+            Backup backup = reach.backup();
+            End end = new End(backup.incarnation(), reach.end());
+            if (scanned.contains(end)) {
+                continue;
+            }
+            try {
+                onHeader.accept(SnapshotHeader.read(
+                        new PartsStream(
+                                backup.snapshotParts(),
+                                part -> files.get(backup.names().snapshot(part))),
+                        commands));
+                for (int part = 0; part < backup.entryParts(); part++) {
+                    scanEntries(files, backup.names().entries(part), onEntry);
+                }
+                scanned.add(end);
+                for (Archive.Slice slice : found.archive(backup.incarnation()).slices(backup.position(), reach.end())) {
+                    scanEntries(files, slice.segment().name(), onEntry);
+                }
+            } catch (UnusableException | CorruptBytesException unusable) {
+                LOG.debug("backup {} in {} is not scanned to its end: {}", backup.id(), files, unusable.getMessage());
+            } catch (UncheckedIOException failed) {
+                if (!(failed.getCause() instanceof UnusableException)) {
+                    throw failed.getCause();
+                }
+            }
+        }
+    }
+
+    private static void scanEntries(GroupFiles files, String name, Consumer<Bytes> onEntry) throws IOException {
+        EntryPack.read(files.get(name)).forEach(entry -> onEntry.accept(entry.bytes()));
     }
 
     private interface Replay<T> {

@@ -196,6 +196,44 @@ final class ManagedRestoreIT {
 
     @Test
     @Tag("long")
+    void anOperatorCannotMoveADatabaseWhoseRestoredGroupHasYetToStart() throws Exception {
+        ClusterPlan plan = planOf(List.of("us"), 2);
+        Tenant moved;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            Placements placements = new Placements(cluster, "us-1");
+            moved = placements.create("moved", "us");
+            assertThat(run(cluster, "us-1", moved, "SET k v")).isEqualTo("OK");
+            placements.change(moved, placement -> placement.setDedicated(true));
+            assertThat(placements.awaitPlaced(moved).isDedicated()).isTrue();
+            backUp(cluster);
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
+            restore(cluster, "us-1");
+            assertThat(admin(cluster, "us-2", "restore", "--group", "us/0").status())
+                    .isZero();
+            cluster.start("us-1");
+            cluster.start("us-2");
+            awaitReady(cluster, "us-2");
+
+            List<String> move = List.of(
+                    "admin",
+                    "move-database",
+                    moved.name(),
+                    "--to",
+                    "us/0",
+                    "--admin",
+                    cluster.adminUrl("us-2"),
+                    "--admin-token",
+                    "root-key");
+            StringWriter refusal = new StringWriter();
+            assertThat(CommandLines.run(move, refusal)).isEqualTo(69);
+            assertThat(refusal.toString()).contains("the restored group us/1, which has yet to start");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aSleepingCreatedDatabaseIsExportedWithoutWakingAndImportedIntoAnother() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(planOf(List.of("us"), 1), folder)) {
             Tenant from = new Tenants(cluster).create("us-1", "from");

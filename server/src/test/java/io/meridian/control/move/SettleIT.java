@@ -66,6 +66,23 @@ final class SettleIT {
         }
     }
 
+    /** A failover has lost the target's switch and the end of the move, but not the deletion of the old keys. */
+    @Test
+    void targetKeepsItsCopyIfTheSourceHasDeletedTheKeys() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Serving node = nodeWithoutMover(cluster);
+            InternalProposer proposer = node.router().newProposer();
+            GroupSteps targetSteps = adopted(proposer, "us/1");
+            targetSteps.propose(Step.EXPECT, FROM);
+            adopted(proposer, "us/0").propose(Step.ADOPT, TO);
+
+            assertThatThrownBy(new MoveAttempt(MOVE, proposer, node.metadata().moves())::settle)
+                    .hasMessageContaining("has released the keys");
+
+            assertThat(targetSteps.query(FROM).stage()).isEqualTo(KeyOwnership.Stage.ARRIVING);
+        }
+    }
+
     /** This state arises when a failover loses the source's step but the target keeps its own. */
     @Test
     void sourceStillServingKeysThatTheTargetOpenedReleasesThemAgain() throws Exception {

@@ -31,6 +31,7 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.option.ScanCursor;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.value.Value;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +47,7 @@ public final class KeyspaceCommands {
                     .withRequestPolicy(RequestPolicy.ALL_JOINED),
             GENERIC.read("SCAN", -2, NONE, "2.8.0", KeyspaceCommands::scan, SCANS_ALL_KEYS)
                     .withRequestPolicy(RequestPolicy.SEQUENTIAL),
-            SERVER.read("DBSIZE", 1, NONE, "1.0.0", args -> keys -> Reply.Int.of(keys.size()), FAST)
+            SERVER.read("DBSIZE", 1, NONE, "1.0.0", _ -> KeyspaceCommands::dbsize, FAST)
                     .categories(AclCategory.KEYSPACE)
                     .withRequestPolicy(RequestPolicy.ALL_SUM),
             SERVER.write("FLUSHDB", -1, NONE, "1.0.0", KeyspaceCommands::flushdb, DANGEROUS, REMOVES, AUDITED)
@@ -93,17 +94,33 @@ public final class KeyspaceCommands {
                 }
                 return true;
             };
-            LockPause pause = keys.pause();
-            if (pause == null) {
-                keys.forEach(collect);
-            } else {
-                // The cursor follows the hash order, so no key is visited twice.
-                for (long at = keys.scan(0, SLICE_KEYS, collect); at != 0; at = keys.scan(at, SLICE_KEYS, collect)) {
-                    pause.letWritesPass();
-                }
-            }
+            visitAll(keys, collect);
             return new Reply.Array(found);
         };
+    }
+
+    private static void visitAll(KeyspaceView keys, BiPredicate<Bytes, Value> visitor) {
+        LockPause pause = keys.pause();
+        if (pause == null) {
+            keys.forEach(visitor);
+        } else {
+            // The cursor follows the hash order, so no key is visited twice.
+            for (long at = keys.scan(0, SLICE_KEYS, visitor); at != 0; at = keys.scan(at, SLICE_KEYS, visitor)) {
+                pause.letWritesPass();
+            }
+        }
+    }
+
+    /** Counts one by one while a move leaves keys of another group here. No script or transaction can run it then. */
+    private static Reply dbsize(KeyspaceView keys) {
+        KeyOwnership partial = keys.partialOwnership();
+        if (partial == null || partial.stage() == KeyOwnership.Stage.SETTLED) {
+            return Reply.Int.of(keys.size());
+        }
+        keys.chargeWork(keys.size());
+        long[] count = {0};
+        visitAll(keys, (_, _) -> ++count[0] > 0);
+        return Reply.Int.of(count[0]);
     }
 
     private static Query scan(Args args) {

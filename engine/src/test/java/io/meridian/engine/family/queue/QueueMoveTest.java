@@ -71,6 +71,13 @@ class QueueMoveTest {
             send(MoveCommands.line(revision, out.toBytes(), true));
         }
 
+        void receiveAllButTheEnd(OutboundKeys.Batch batch) {
+            batch.writeTo(ByteWriter.chunked(20_000, full -> {
+                send(MoveCommands.line(revision, full.toBytes(), false));
+                full.clear();
+            }));
+        }
+
         long hiddenBytes() {
             return queue.redis.state().databases().hiddenBytes(0);
         }
@@ -125,10 +132,7 @@ class QueueMoveTest {
         while (!outbound.isScanComplete()) {
             target.receive(outbound.takeNext());
         }
-        while (outbound.changedCount() > 0) {
-            target.receive(outbound.takeChanged());
-        }
-        target.receive(outbound.takeAuxiliaryState(0));
+        target.receive(outbound.takeRound(0));
         assertThat(outbound.failure()).isEmpty();
     }
 
@@ -247,10 +251,34 @@ class QueueMoveTest {
     }
 
     @Test
+    void aFallbackToAWholeCopyKeepsTheStateOfItsLastCompleteRound() {
+        work(us, 200);
+        us.queue.redis.run("MSET debit 1 credit 1").is(Reply.OK);
+        OutboundKeys outbound = begin(us, eu, FIRST, MOVED);
+        copy(outbound, eu);
+        List<HiddenKeyspace.Entry> rows = us.rows();
+        Bytes usage = us.usage();
+
+        work(us, 200);
+        us.queue.redis.run("SETRANGE debit 500000 x").is(500_001);
+        us.queue.redis.run("SETRANGE credit 500000 x").is(500_001);
+        eu.receiveAllButTheEnd(outbound.takeRound(0));
+        eu.step(Step.OPEN, MOVED);
+
+        assertThat(eu.rows()).isEqualTo(rows);
+        assertThat(eu.usage()).isEqualTo(usage);
+        eu.queue.redis.run("STRLEN debit").is(1);
+        work(eu, 50);
+    }
+
+    @Test
     void aFallbackToAnIncompleteCopyStartsAnEmptyQueueWithTheSameSigningKeys() {
         SigningKeys keys = us.queue.run(new SigningKeyOperations.InitSigningKeys(new SigningKeys("a", "b")));
         work(us, 50);
-        copy(begin(us, eu, FIRST, MOVED), eu);
+        OutboundKeys outbound = begin(us, eu, FIRST, MOVED);
+        while (!outbound.isScanComplete()) {
+            eu.receive(outbound.takeNext());
+        }
 
         eu.step(Step.OPEN, MOVED);
 
