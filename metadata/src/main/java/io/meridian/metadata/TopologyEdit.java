@@ -472,6 +472,13 @@ public final class TopologyEdit {
         for (EpochEnd end : ended.getEarlierList()) {
             earlier.add(end.toBuilder().setIndex(Math.min(end.getIndex(), kept)).build());
         }
+        if (!earlier.isEmpty()) {
+            // A replica that returns from that epoch needs them to find its lost writes.
+            earlier.add(earlier.removeLast().toBuilder()
+                    .clearTerms()
+                    .addAllTerms(ended.getTermsList())
+                    .build());
+        }
         earlier.add(EpochEnd.newBuilder()
                 .setNumber(ended.getNumber())
                 .setIndex(kept)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.MoveRecord;
+import io.meridian.proto.TermEnd;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -177,6 +178,24 @@ final class LearnerPlacementTest {
         failing.moveHome(FIRST, EU, _ -> true);
         failing.startEpoch(FIRST, Epoch.newBuilder().setSource(source.name()).build());
         assertThat(built(failing).group(FIRST).isOn(source)).isTrue();
+    }
+
+    @Test
+    void aSecondFailoverKeepsTheTermsOfTheFirst() throws RefusedException {
+        Topology topology = limited();
+        for (long term : List.of(3L, 9L)) {
+            TopologyEdit edit = new TopologyEdit(topology);
+            edit.startEpoch(
+                    FIRST,
+                    Epoch.newBuilder()
+                            .addTerms(TermEnd.newBuilder().setTerm(term).setIndex(10 * term))
+                            .build());
+            topology = done(edit);
+        }
+
+        assertThat(topology.group(FIRST).lineage().getEpoch().getEarlier(0).getTermsList())
+                .extracting(TermEnd::getTerm)
+                .containsExactly(3L);
     }
 
     @Test

@@ -11,15 +11,18 @@ import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
 import io.meridian.store.logstorage.LostWrites;
+import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWriter;
 import io.meridian.store.membership.ClosedReplicas;
 import io.meridian.store.membership.RestoredGroups;
+import io.meridian.store.snapshot.RetainedSnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.OptionalLong;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +48,7 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
     }
 
     ReplicaFolder open(Membership membership) throws StoreException {
+        checkEarlierFolders(membership);
         if (!membership.lineage().getRestoredDigest().isEmpty()
                 && !membership.lineage().getHasBegun()
                 && membership.initialVoters().contains(options.node())) {
@@ -64,30 +68,59 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                 .resolve("lost")
                 .resolve(membership.group().replace('/', '-') + "-" + folder.replicaId());
         try {
-            OptionalLong leftAfter = folder.lastIndexIn(membership.epoch().getNumber());
             Epoch epoch = membership.epoch();
             LostWriter writer = new LostWriter(lost, commands, membership.group(), folder.epoch());
             // An epoch in between would have accepted earlier signatures.
             if (epoch.getEarlierCount() > 0 && epoch.getEarlierList().getLast().getNumber() == folder.epoch()) {
                 writer.signaturesRefusedUntil(NonceTable.lastSecondBefore(epoch.getStartedMillis()));
             }
-            LostWrites.Found found = LostWrites.save(folder.log(), epoch, leftAfter, writer);
-            Files.move(
-                    folder.directory(),
-                    Files.createDirectories(lost).resolve("replica"),
-                    StandardCopyOption.ATOMIC_MOVE);
+            LostWrites.Found found = lostWritesOf(folder, epoch).save(epoch, writer);
+            new LostFolder(Files.createDirectories(lost)).recordCoverage(found.isComplete());
+            Files.move(folder.directory(), lost.resolve("replica"), StandardCopyOption.ATOMIC_MOVE);
             Folders.sync(lost);
             LOG.warn(
                     "group {} has continued without this node{}. {} has {} writes that the group "
-                            + "lacks{}, and the old replica: remove it once it is not needed",
+                            + "lacks{}, and the old replica: see 'admin replay-lost'",
                     membership.group(),
                     membership.includes(options.node()) ? ", which now gets a new copy" : "",
                     lost,
                     found.writes(),
-                    found.isComplete() ? "" : " (it may lack earlier ones too, which only the replica has)");
+                    found.isComplete() ? "" : " (incomplete: the log no longer has the earlier ones)");
         } catch (IOException failed) {
             throw new StoreException(
                     folder.directory() + " cannot be set aside in " + lost + ": " + FileErrors.text(failed), failed);
+        }
+    }
+
+    private static LostWrites lostWritesOf(ReplicaFolder folder, Epoch epoch) throws IOException {
+        Map<Long, Long> terms = new HashMap<>();
+        for (Map.Entry<Long, Path> snapshot :
+                ReplicaFolder.allSnapshotsIn(folder.directory()).entrySet()) {
+            terms.put(snapshot.getKey(), RetainedSnapshots.termOf(snapshot.getValue()));
+        }
+        return new LostWrites(folder.log(), folder.epoch(), folder.lastIndexIn(epoch.getNumber()), terms);
+    }
+
+    /** Finds out whether the group's folders of lost writes from versions before 0.4.0 are complete. */
+    private void checkEarlierFolders(Membership membership) {
+        Epoch epoch = membership.epoch();
+        for (LostFolder lost : LostFolder.ofUnknownCoverage(options.directory(), membership.group())) {
+            try {
+                ReplicaFolder old = ReplicaFolder.open(
+                        lost.path().resolve(LostFolder.REPLICA),
+                        options.cluster(),
+                        options.node(),
+                        membership.group(),
+                        membership.initialVoters());
+                if (old.epoch() != epoch.getNumber()) {
+                    lost.recordCoverage(lostWritesOf(old, epoch).wereAllSavedByEarlierVersion(epoch));
+                }
+            } catch (IOException | StoreException unusable) {
+                LOG.warn(
+                        "{} counts as incomplete, because it cannot be checked: {}",
+                        lost.path(),
+                        unusable.getMessage());
+            }
         }
     }
 
@@ -98,6 +131,7 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
      */
     void release(Membership membership, boolean isInDoubt) {
         if (!Files.exists(of(membership))) {
+            checkEarlierFolders(membership);
             return;
         }
         try {

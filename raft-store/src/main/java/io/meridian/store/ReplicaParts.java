@@ -33,6 +33,7 @@ import io.meridian.store.raft.EntryBuilder;
 import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.LaggingReplicas;
 import io.meridian.store.raft.LeaderLog;
+import io.meridian.store.raft.LogRetention;
 import io.meridian.store.raft.RaftMember;
 import io.meridian.store.raft.SnapshotOffers;
 import io.meridian.store.raft.SnapshotRecovery;
@@ -189,6 +190,7 @@ final class ReplicaParts {
                         context.transport()::isConnected,
                         members.replacements()::acknowledgedIndex,
                         nodeClock),
+                new LogRetention(context, folder, raft),
                 raft,
                 nodeClock);
         this.followers = new Followers(

@@ -41,7 +41,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Adapts a replica for backups. Its log is read as for a lagging replica, and its snapshot as a file. A slow backup
- * target therefore never blocks the applier, and delays log compaction no longer than such a replica would.
+ * target therefore never blocks the applier, and delays log compaction only within the bound of {@code LogRetention}.
  */
 public final class ReplicaSource implements Source {
     private static final long PAUSE_MILLIS = 50;
@@ -133,7 +133,12 @@ public final class ReplicaSource implements Source {
 
     @Override
     public void retainLogAfter(long index) {
-        snapshots.archivedUpTo(index);
+        snapshots.retention().floors().archivedUpTo(index);
+    }
+
+    /** See {@code LogRetention.copyTo}. */
+    public boolean copyLogTo(Path directory, long after, long last) throws IOException {
+        return !raft.isClosed() && snapshots.retention().copyTo(directory, after, last);
     }
 
     @Override

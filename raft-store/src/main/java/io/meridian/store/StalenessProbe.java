@@ -115,6 +115,7 @@ final class StalenessProbe implements AutoCloseable {
         for (GroupFreshness group : answer.getGroupsList()) {
             Replica replica = replicas.get(group.getGroup());
             if (replica != null) {
+                replica.parts().snapshots.retention().floors().update(group.getRetentionFloorsMap());
                 replica.freshnessAnswers()
                         .onAnswer(group, askedNanos, group.getTimeMicros() + elapsed, distance.widthMicros());
             }

@@ -242,7 +242,14 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                 }
                 // A new leader may be waiting for the wall clock in this probe.
                 replica.leadership().checkClocksIfWaiting();
-                replica.freshnessAnswers().answer().ifPresent(answer::addGroups);
+                replica.freshnessAnswers()
+                        .answer()
+                        .ifPresent(fresh -> answer.addGroups(fresh.toBuilder()
+                                .putAllRetentionFloors(replica.parts()
+                                        .snapshots
+                                        .retention()
+                                        .floors()
+                                        .byName())));
             }
         }
         for (String group : question.getStalledList()) {

@@ -73,6 +73,7 @@ public final class StoreCluster implements AutoCloseable {
     private final Set<String> holding = new HashSet<>();
     private Map<String, String> regions = Map.of();
     private boolean mayRelay;
+    private boolean isArchived;
     private StoreTuning tuning;
     private Consumer<Store> setUp = _ -> {};
     private volatile LinkDelay delay = LinkDelay.NONE;
@@ -191,6 +192,11 @@ public final class StoreCluster implements AutoCloseable {
         delay = value;
     }
 
+    /** Makes the nodes that start from now on retain their logs for a backup archive. */
+    void archived() {
+        isArchived = true;
+    }
+
     /** Sets the regions on all nodes, including those that start later. */
     void regions(Map<String, String> regionOfNode, boolean relay) {
         regions = regionOfNode;
@@ -258,7 +264,7 @@ public final class StoreCluster implements AutoCloseable {
         @Nullable Store store = null;
         try {
             store = Store.open(
-                    new StoreOptions(CLUSTER, name, directoryOf(name), tuning),
+                    new StoreOptions(CLUSTER, name, directoryOf(name), tuning, isArchived),
                     transport,
                     channels,
                     commands,

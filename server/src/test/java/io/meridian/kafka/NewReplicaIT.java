@@ -44,7 +44,8 @@ final class NewReplicaIT {
 
     @Test
     void aNewLearnerServesConsumersAtOnceAndTakesOverOnlyWithAllSegments() throws Exception {
-        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("us", "eu"), 1, 0, ""));
+        ClusterPlan plan =
+                KafkaFixture.plan(new ClusterPlan(List.of("us", "eu"), 1, 0, "raft: {retained-log-bytes: 0}\n"));
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             createTopic(cluster);

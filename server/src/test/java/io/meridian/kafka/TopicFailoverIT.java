@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What Kafka's clients and the operator see of records that a forced failover has lost. */
 @Tag("long")
 final class TopicFailoverIT {
-    private static final String SETTINGS = "raft: {election: 700ms}\n";
+    private static final String SETTINGS = "raft: {election: 700ms, retained-log-bytes: 0}\n";
     private static final long PRODUCER = 7;
 
     @TempDir

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 final class QueueRelocationIT {
     private static final String SETTINGS = """
-            raft: {election: 700ms}
+            raft: {election: 700ms, retained-log-bytes: 0}
             queue: {destinations: {allow: "127.0.0.0/8, no-public"}}""";
     private static final int BATCH = 50;
 

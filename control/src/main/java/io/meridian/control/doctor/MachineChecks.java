@@ -7,6 +7,8 @@ import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.StoreHealth;
 import io.meridian.store.common.ReplicaStatus;
+import io.meridian.store.lost.LostFolder;
+import io.meridian.store.lost.SetAsideFolder;
 import io.meridian.store.memory.MemoryRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -113,18 +115,34 @@ public final class MachineChecks {
                         + "'meridian admin transfer-leader' on it to move leadership away."));
     }
 
-    /** Reports data that failovers have set aside in the store's directory, until an operator removes it. */
+    /** Reports data that failovers have set aside in the store's directory. Any of it may be the last copy. */
     public static List<Finding> setAside(Path store) throws IOException {
         List<Finding> found = new ArrayList<>();
+        List<LostFolder> incomplete = LostFolder.incompleteIn(store);
+        if (!incomplete.isEmpty()) {
+            found.add(new Finding(
+                    Severity.WARNING,
+                    "set-aside",
+                    incomplete.getFirst().path()
+                            + (incomplete.size() == 1 ? " is" : " and " + (incomplete.size() - 1) + " more folders are")
+                            + " incomplete: a replay may not restore all writes that a failover lost",
+                    "Keep each such folder: its old state may be their last copy. Replay a complete folder of another "
+                            + "node, or compare the exported state: see docs/runbooks.md#incomplete-lost-writes."));
+        }
+        boolean hasSegments = false;
+        for (SetAsideFolder folder : SetAsideFolder.allIn(store)) {
+            hasSegments |= folder.hasSegments();
+        }
         for (String name : List.of("lost", "kept")) {
             if (hasEntries(store.resolve(name))) {
                 found.add(new Finding(
                         Severity.NOTE,
                         "set-aside",
                         store.resolve(name) + " may contain writes that a failover lost",
-                        "Inspect them with 'admin replay-lost --dry-run', replay what is needed, and "
-                                + "remove the folder once no data is missing: see "
-                                + "docs/runbooks.md#a-lost-region."));
+                        "Inspect them with 'admin replay-lost --dry-run', and replay them. Keep the folders: they may "
+                                + "have the last copy of writes that were not replayed"
+                                + (hasSegments ? ", and of segments of topics" : "")
+                                + ". See docs/runbooks.md#when-a-folder-is-no-longer-needed."));
             }
         }
         return found;

@@ -2,7 +2,6 @@
 package io.meridian.control.move;
 
 import io.meridian.control.controller.MoveCoordinator;
-import io.meridian.control.migration.RdbOutput;
 import io.meridian.control.move.CleanupQueue.Partition;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
@@ -15,11 +14,13 @@ import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.dump.MoveCommands;
-import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
-import io.meridian.engine.rdb.RdbFile;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentReader.Location;
+import io.meridian.engine.segment.SegmentReader.Range;
 import io.meridian.engine.topic.RecordDivergence;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.metadata.GroupId;
@@ -28,15 +29,15 @@ import io.meridian.router.route.Layouts;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.files.FileErrors;
-import io.meridian.store.log.Folders;
 import io.meridian.store.log.LogRecord;
+import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWrite;
 import io.meridian.store.lost.LostWriter;
 import io.meridian.store.state.DatabaseWalk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -104,9 +105,7 @@ record MissedSwitch(
             boolean hasNothing =
                     mark.index() == LateFence.UNKNOWN && replica.moveSource().size(partition.database()) == 0;
             if (!isSaved && !hasNothing) {
-                saveMessages(replica, partition, ownership, folder);
-                saveRecords(replica, partition, ownership, folder);
-                saveKeys(replica, partition, ownership, folder);
+                export(replica, partition, ownership, folder);
             }
         } catch (IOException failed) {
             throw MoveException.retryable("lost writes cannot be saved in " + folder + ": " + FileErrors.text(failed));
@@ -124,7 +123,7 @@ record MissedSwitch(
      */
     private void reportDivergence(Replica replica, Partition partition) throws InterruptedException {
         OldEpochs epochs;
-        try (DatabaseWalk walk = walkOf(replica, partition)) {
+        try (DatabaseWalk walk = beginWalk(replica, partition)) {
             epochs = new OldEpochs(walk);
         } catch (IllegalStateException interrupted) {
             throw MoveException.retryable(
@@ -211,6 +210,9 @@ record MissedSwitch(
                 }
                 isComplete &= record.isPresent() || index <= after;
             }
+            if (isComplete && Files.exists(folder)) {
+                keepOldReplica(replica, after, fenced.index(), folder);
+            }
             long writes = lost.finish();
             if (writes > 0) {
                 LOG.warn(
@@ -222,6 +224,15 @@ record MissedSwitch(
             }
         }
         return isComplete;
+    }
+
+    /** Lets the node find the writes that the group refused, which must not be replayed. */
+    private static void keepOldReplica(Replica replica, long after, long last, Path folder) throws IOException {
+        Path copy = folder.resolve(LostFolder.REPLICA);
+        Path partial = folder.resolve(LostFolder.REPLICA + ".tmp");
+        if (!Files.exists(copy) && replica.source().copyLogTo(partial, after, last)) {
+            Files.move(partial, copy, StandardCopyOption.ATOMIC_MOVE);
+        }
     }
 
     /** Whether a command touches keys that the group has released. A keyless command belongs to the main group. */
@@ -240,90 +251,54 @@ record MissedSwitch(
         return ownership.layout().groupOf(key).equals(ownership.group()) && !ownership.serves(key);
     }
 
-    /** An RDB file has no place for the queue, so its messages get a file of their own. */
-    private static void saveMessages(Replica replica, Partition partition, KeyOwnership ownership, Path folder)
-            throws IOException {
-        if (!hasLeft(Bytes.EMPTY, ownership)) {
-            return;
-        }
-        Path file = Files.createDirectories(folder).resolve("database-" + partition.database() + "-old-messages.jsonl");
-        try (DatabaseWalk walk = walkOf(replica, partition)) {
-            if (walk.cursor().hasQueue()) {
-                LOG.warn(
-                        "group {} may have accepted messages for a queue that had moved away. {} lists the {} messages that the group last had",
-                        partition.group(),
-                        file,
-                        OldMessages.save(walk, file));
+    /** Exports what has moved away, as the group last had it. */
+    private void export(Replica replica, Partition partition, KeyOwnership ownership, Path folder) throws IOException {
+        new LostFolder(Files.createDirectories(folder)).recordCoverage(false);
+        OldState old = new OldState(folder, partition.database(), () -> walkOf(replica, partition));
+        try {
+            if (hasLeft(Bytes.EMPTY, ownership)) {
+                long failoverMillis = moves.topology()
+                        .group(GroupId.parse(partition.group()))
+                        .lineage()
+                        .getEpoch()
+                        .getStartedMillis();
+                old.saveMessages();
+                // The failover's leader epoch has extended no earlier segment.
+                old.saveRecords(
+                        failoverMillis - CLOCK_MARGIN_MILLIS, (segment, each) -> read(partition, segment, each));
             }
+            old.saveKeys(ownership.next(), owner -> !owner.equals(partition.group()));
         } catch (IllegalStateException interrupted) {
             throw MoveException.retryable(
-                    "the old messages of group " + partition.group() + " were not saved: " + interrupted.getMessage());
+                    "the old state of group " + partition.group() + " was not saved: " + interrupted.getMessage());
+        }
+        LOG.warn(
+                "group {} may have accepted writes to keys that had moved away, and its log lacks some of them. {} is "
+                        + "incomplete, and has the keys, messages and records as the group last had them",
+                partition.group(),
+                folder);
+    }
+
+    private void read(Partition source, Segment segment, OldState.Sink each) throws IOException {
+        Location location = new Location(source.group(), source.database(), segment);
+        for (long offset = segment.baseOffset(); offset < segment.endOffset(); ) {
+            Bytes rest = store.segments().read(location, new Range(offset, Long.MAX_VALUE, CHUNK_BYTES, true));
+            do {
+                BatchHeader header = BatchHeader.of(rest);
+                each.accept(rest.slice(0, header.totalBytes()));
+                offset = header.endOffset();
+                rest = rest.slice(header.totalBytes(), rest.length());
+            } while (!rest.isEmpty());
         }
     }
 
-    private void saveRecords(Replica replica, Partition partition, KeyOwnership ownership, Path folder)
-            throws IOException {
-        if (!hasLeft(Bytes.EMPTY, ownership)
-                || replica.moveSource().topics(partition.database()).segments() == 0) {
-            return;
-        }
-        long failoverMillis = moves.topology()
-                .group(GroupId.parse(partition.group()))
-                .lineage()
-                .getEpoch()
-                .getStartedMillis();
-        OldRecords records;
-        try (DatabaseWalk walk = walkOf(replica, partition)) {
-            records = new OldRecords(walk, failoverMillis - CLOCK_MARGIN_MILLIS);
-        } catch (IllegalStateException interrupted) {
-            throw MoveException.retryable(
-                    "the old records of group " + partition.group() + " were not saved: " + interrupted.getMessage());
-        }
-        if (!records.isEmpty()) {
-            Path file =
-                    Files.createDirectories(folder).resolve("database-" + partition.database() + "-old-records.jsonl");
-            records.save(store.segments(), partition, file);
-            LOG.warn(
-                    "group {} accepted records for topics that had moved away. {} lists them", partition.group(), file);
-        }
+    private static OldState.Walk walkOf(Replica replica, Partition partition) {
+        DatabaseWalk walk = beginWalk(replica, partition);
+        return new OldState.Walk(walk.cursor(), walk::take, walk::close);
     }
 
-    private static DatabaseWalk walkOf(Replica replica, Partition partition) {
+    private static DatabaseWalk beginWalk(Replica replica, Partition partition) {
         return replica.walk(partition.database())
                 .orElseThrow(() -> MoveException.retryable("group " + partition.group() + " is busy with a snapshot"));
-    }
-
-    /** Dumps the old keys: if the log lacks some of the writes, only these values still reflect them. */
-    private static void saveKeys(Replica replica, Partition partition, KeyOwnership ownership, Path folder)
-            throws IOException {
-        Path file = Files.createDirectories(folder).resolve("database-" + partition.database() + "-old-keys.rdb");
-        RdbExport rdb = new RdbExport(ownership.next(), CHUNK_BYTES);
-        try (RdbOutput output = new RdbOutput(file)) {
-            // Iterates by current owner, so that the keys that this group still serves are skipped.
-            for (String owner : ownership.next().groups()) {
-                try (DatabaseWalk walk = walkOf(replica, partition)) {
-                    rdb.write(owner, walk.cursor(), () -> !owner.equals(partition.group()) && walk.take(), chunk -> {
-                        try {
-                            output.body().write(chunk.array(), chunk.offset(), chunk.length());
-                        } catch (IOException failed) {
-                            throw new UncheckedIOException(failed);
-                        }
-                    });
-                }
-            }
-            output.finish(RdbFile.head(rdb.version()).toArray());
-        } catch (UncheckedIOException failed) {
-            throw new IOException(failed.getMessage(), failed);
-        } catch (IllegalStateException interrupted) {
-            throw MoveException.retryable(
-                    "the old keys of group " + partition.group() + " were not saved: " + interrupted.getMessage());
-        }
-        Folders.sync(folder.resolve(".."));
-        LOG.warn(
-                "group {} may have accepted writes to keys that had moved away, and its log lacks "
-                        + "some of them. {} has these {} keys as the group last had them",
-                partition.group(),
-                file,
-                rdb.keys());
     }
 }

@@ -6,7 +6,6 @@ import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.Target;
-import io.meridian.store.state.DatabaseWalk;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,7 +19,7 @@ final class OldMessages {
     private OldMessages() {}
 
     /** Writes and syncs the file, and returns the number of messages. They include those that have been delivered. */
-    static long save(DatabaseWalk walk, Path path) throws IOException {
+    static long save(OldState.Walk walk, Path path) throws IOException {
         long count = 0;
         try (FileOutputStream file = new FileOutputStream(path.toFile())) {
             OutputStream out = new BufferedOutputStream(file);

@@ -52,7 +52,7 @@ final class OutcomeCheck {
         return folder.areOutcomesChecked();
     }
 
-    private boolean fitsInHeap(long bytes) {
+    boolean fitsInHeap(long bytes) {
         WalkBudget walks = store.walkMemory();
         return bytes + store.memoryBytes() + walks.keptBytes() <= walks.heapBytes() / 100 * HEAP_PERCENT_MAX
                 && !HeapSpace.ofProcess().isFull();

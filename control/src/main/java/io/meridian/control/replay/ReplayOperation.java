@@ -48,6 +48,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
     private final BackgroundRuns runs = new BackgroundRuns("a replay");
     private final OutcomeCheck outcomes;
     private final CopyCheck copies;
+    private final IncompleteFolders incomplete;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("replay").factory());
 
@@ -59,6 +60,8 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         this.outcomes = new OutcomeCheck(replicas, router.commands());
         this.copies = new CopyCheck(store, catalog, router, moves, outcomes);
         var _ = thread.scheduleWithFixedDelay(copies::checkChanged, 0, 1, TimeUnit.SECONDS);
+        this.incomplete = new IncompleteFolders(store, replicas, router.commands(), outcomes::fitsInHeap);
+        var _ = thread.scheduleWithFixedDelay(incomplete::exportNew, 0, 1, TimeUnit.SECONDS);
     }
 
     /** Starts to erase deleted databases from the node's lost writes and kept replicas. */
@@ -91,7 +94,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
             AtomicReference<Outcome> run = new AtomicReference<>(Outcome.inProgress("reading lost writes"));
             thread.execute(() -> {
                 try {
-                    run.set(run(request, folder, selection, run::set));
+                    run.set(incomplete.addTo(run(request, folder, selection, run::set), folder, request.isDryRun()));
                 } catch (RuntimeException | Error failed) {
                     LOG.error("the replay of lost writes failed", failed);
                     run.set(new Outcome(Outcome.State.INCOMPLETE, "the replay failed: " + failed));

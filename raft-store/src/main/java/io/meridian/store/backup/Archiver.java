@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies a leader's applied entries from its log to the archive. One thread at a time.
  *
- * <p>Log compaction waits for it only for a limited time. If entries are compacted before they are copied, the archive
+ * <p>Replicas retain only a bounded log for it. If entries are compacted before they are copied, the archive
  * has a gap and continues after it; that part becomes usable once there is a new backup.
  */
 final class Archiver {
@@ -78,7 +78,7 @@ final class Archiver {
         try {
             readAndSend(sendsAll);
         } finally {
-            source.retainLogAfter(cursor == null ? 0 : cursor.read.index());
+            source.retainLogAfter(cursor == null ? 0 : cursor.archived.index());
         }
     }
 

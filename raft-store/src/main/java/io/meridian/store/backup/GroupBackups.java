@@ -137,8 +137,6 @@ public final class GroupBackups {
     public LeaderWork lead(Source source, Executor backupThread) {
         // The target determines which earlier backups belong to this history.
         madeIndex = 0;
-        // Keeps the whole log until the target has reported the archive's end, which may take long.
-        source.retainLogAfter(0);
         LeaderWork started = new LeaderWork(source, backupThread);
         leaderWork = started;
         return started;
@@ -266,8 +264,6 @@ public final class GroupBackups {
                         "group {}: its last entries are left to the next leader to archive: {}",
                         files.group(),
                         failed.toString());
-            } finally {
-                source.retainLogAfter(Long.MAX_VALUE);
             }
         }
     }

@@ -41,11 +41,7 @@ public interface Source {
     /** An applied entry; empty if it has been compacted. */
     Optional<LogRecord> entry(long index);
 
-    /**
-     * Retains the log after an index as for a lagging replica: while this replica leads and the disk has space.
-     *
-     * @param index {@link Long#MAX_VALUE} if none of the log is needed
-     */
+    /** Reports the archive's end; 0 if it is unknown. All replicas retain the log after it, within their bound. */
     void retainLogAfter(long index);
 
     /** Holds the segments that the state names now or later. */

@@ -11,8 +11,11 @@ package io.meridian.store.common;
  * @param logBytesMax more log always does, however large the state
  * @param logPercent the log size that triggers one, in percent of the last snapshot
  * @param intervalMillis the time after which any entry since the last snapshot triggers the next
+ * @param retainedBytesMin this much log may be kept for other regions and the archive, however small the state; 0 keeps
+ *     none
  */
-public record SnapshotCadence(long logBytesMin, long logBytesMax, int logPercent, long intervalMillis) {
+public record SnapshotCadence(
+        long logBytesMin, long logBytesMax, int logPercent, long intervalMillis, long retainedBytesMin) {
     /**
      * The factor by which the log may grow further while another replica needs it. A link faster than the write rate
      * transfers a snapshot before the log has grown by its size; the log may be full when the transfer starts, and
@@ -31,6 +34,16 @@ public record SnapshotCadence(long logBytesMin, long logBytesMax, int logPercent
             throw new IllegalArgumentException("out of range or inconsistent: " + logBytesMin + " to " + logBytesMax
                     + " bytes, " + logPercent + " %, " + intervalMillis + " ms");
         }
+    }
+
+    /** A cadence that retains no more log for other regions than for a lagging replica. */
+    public SnapshotCadence(long logBytesMin, long logBytesMax, int logPercent, long intervalMillis) {
+        this(logBytesMin, logBytesMax, logPercent, intervalMillis, 1);
+    }
+
+    /** The most log that is kept for other regions and the archive, given the size of the last snapshot. */
+    public long retainedBytes(long snapshotBytes) {
+        return Math.max(retainedBytesMin, neededLogBytes(snapshotBytes));
     }
 
     /** The log size at which the next snapshot is due, given the size of the last one. */

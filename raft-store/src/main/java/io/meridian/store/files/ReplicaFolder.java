@@ -11,8 +11,11 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -309,14 +312,34 @@ public final class ReplicaFolder {
 
     /** The index of the newest snapshot; 0 if there is none. */
     public long newestSnapshot() {
-        String[] names = snapshot().toFile().list();
-        long newest = 0;
+        NavigableSet<Long> all = snapshotsIn(snapshot());
+        return all.isEmpty() ? 0 : all.last();
+    }
+
+    /** The indexes of the snapshots in a directory, which need not exist. */
+    public static NavigableSet<Long> snapshotsIn(Path snapshots) {
+        String[] names = snapshots.toFile().list();
+        NavigableSet<Long> indexes = new TreeSet<>();
         for (String name : names == null ? new String[0] : names) {
             if (name.startsWith(SNAPSHOT_PREFIX)) {
-                newest = Math.max(newest, Long.parseLong(name.substring(SNAPSHOT_PREFIX.length())));
+                indexes.add(Long.parseLong(name.substring(SNAPSHOT_PREFIX.length())));
             }
         }
-        return newest;
+        return indexes;
+    }
+
+    /** The folders of the newest and the retained snapshots in a replica's directory, by index. */
+    public static NavigableMap<Long, Path> allSnapshotsIn(Path directory) {
+        NavigableMap<Long, Path> all = new TreeMap<>();
+        for (Path snapshots : List.of(retainedIn(directory), directory.resolve("snapshot"))) {
+            snapshotsIn(snapshots).forEach(index -> all.put(index, snapshotIn(snapshots, index)));
+        }
+        return all;
+    }
+
+    /** The folder of one snapshot in a directory of snapshots. */
+    public static Path snapshotIn(Path snapshots, long index) {
+        return snapshots.resolve(SNAPSHOT_PREFIX + index);
     }
 
     /** A random id that no other replica has or had. */
@@ -343,6 +366,15 @@ public final class ReplicaFolder {
     /** The folder of the newest snapshot, which does not exist if there is none. */
     public Path newestSnapshotFolder() {
         return snapshot().resolve(SNAPSHOT_PREFIX + newestSnapshot());
+    }
+
+    /** The folder with the older snapshots that are still needed; it may not exist. */
+    public Path retained() {
+        return retainedIn(directory);
+    }
+
+    private static Path retainedIn(Path directory) {
+        return directory.resolve("retained");
     }
 
     /** The folder with the files of sleeping databases; it may not exist. */

@@ -152,6 +152,20 @@ public final class SegmentLog implements Closeable {
         return contents.lastIndex();
     }
 
+    /** The size of the entries after an index, to within one block. */
+    public long bytesAfter(long index) {
+        long bytes = 0;
+        for (LogSegment segment : contents.segments) {
+            if (segment.lastIndex() > index) {
+                bytes += segment.bytes()
+                        - (index < segment.firstIndex()
+                                ? 0
+                                : segment.spanOf(index + 1).offset());
+            }
+        }
+        return bytes;
+    }
+
     /**
      * The entry at an index; empty if the log lacks it. An entry that is removed concurrently may still be returned.
      *

@@ -52,8 +52,7 @@ public final class Epochs {
      */
     static boolean lacks(Epoch epoch, long term, long index) {
         return !has(epoch, term, index)
-                && (epoch.getTermsCount() == 0
-                        || term >= epoch.getTermsList().getLast().getTerm());
+                && (epoch.getTermsCount() == 0 || epoch.getTermsList().stream().anyMatch(end -> term >= end.getTerm()));
     }
 
     /** Whether a log with this last entry has lost nothing since it was chosen as the epoch's source. */

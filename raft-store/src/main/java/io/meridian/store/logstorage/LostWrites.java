@@ -2,58 +2,120 @@
 package io.meridian.store.logstorage;
 
 import io.meridian.proto.Epoch;
+import io.meridian.proto.EpochEnd;
+import io.meridian.proto.TermEnd;
+import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import io.meridian.store.lost.LostWriter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds the entries in a replica's log that the group's current epoch lacks, and saves their writes. For any other
- * range of a log, use {@link LostWriter} directly.
+ * Finds the entries in a replica's log that the group's current epoch lacks, and saves their writes. No one else may
+ * have the log open. For any other range of a log, use {@link LostWriter} directly.
+ *
+ * @param logEpoch the number of the epoch that the log belongs to
+ * @param leftAfter the last index before the log left the current epoch, for a failover that has since been abandoned
+ * @param snapshotTerms the term of each snapshot's last entry, by its index
  */
-public final class LostWrites {
+public record LostWrites(Path logFolder, long logEpoch, OptionalLong leftAfter, Map<Long, Long> snapshotTerms) {
     /**
      * A summary of the lost writes.
      *
      * @param writes the number of commands and transactions saved
-     * @param isComplete false if the log starts after the last common entry, or if that entry is unknown because the
-     *     epoch lists only its latest terms
+     * @param isComplete false if the log starts after the last common entry, or if that entry is unknown
      */
     public record Found(long writes, boolean isComplete) {}
 
-    private LostWrites() {}
-
-    /**
-     * Reads a log that no one else has open, then syncs the writer's files and closes it.
-     *
-     * @param leftAfter the last index before the log left the epoch, for a failover that has since been abandoned
-     */
-    public static Found save(Path logFolder, Epoch epoch, OptionalLong leftAfter, LostWriter lost) throws IOException {
+    /** Saves the writes, then syncs the writer's files and closes it. */
+    public Found save(Epoch epoch, LostWriter lost) throws IOException {
         try (lost;
                 SegmentLog log = SegmentLog.open(logFolder, _ -> {})) {
-            long common = leftAfter.isPresent() ? leftAfter.getAsLong() : lastNotLacking(log, epoch);
+            Survivors survivors = survivorsIn(epoch);
+            long common = lastCommon(log, survivors);
             // Starts at the first entry, because a lost entry may be a retry of a batch that the group has.
             for (long index = log.firstIndex(); common < log.lastIndex() && index <= log.lastIndex(); index++) {
                 lost.take(log.read(index).orElseThrow(), index > common);
             }
-            boolean isComplete =
-                    leftAfter.isPresent() ? common + 1 >= log.firstIndex() : common == 0 || isKept(log, common, epoch);
-            return new Found(lost.finish(), isComplete);
+            return new Found(lost.finish(), isComplete(log, common, survivors));
         }
     }
 
-    private static long lastNotLacking(SegmentLog log, Epoch epoch) throws IOException {
+    /**
+     * Whether a version before 0.4.0 has certainly saved all of the writes. It knew only the terms of the last
+     * failover.
+     */
+    public boolean wereAllSavedByEarlierVersion(Epoch epoch) throws IOException {
+        Epoch.Builder known = epoch.toBuilder();
+        known.getEarlierBuilderList().forEach(EpochEnd.Builder::clearTerms);
+        Survivors survivors = survivorsIn(known.build());
+        try (SegmentLog log = SegmentLog.open(logFolder, _ -> {})) {
+            return isComplete(log, lastCommon(log, survivors), survivors);
+        }
+    }
+
+    /**
+     * What the current epoch has of this log.
+     *
+     * @param terms the last kept entry of each known term
+     * @param lastIndex no later entry of an unknown term was kept
+     * @param hasOlderTerms whether these are the terms of the failover that ended the log's epoch. Its source had all
+     *     committed entries of older terms (Raft §5.4)
+     */
+    private record Survivors(Epoch terms, long lastIndex, boolean hasOlderTerms) {
+        boolean lack(long term, long index) {
+            return Epochs.lacks(terms, term, index) || (index > lastIndex && !Epochs.has(terms, term, index));
+        }
+
+        boolean have(long term, long index) {
+            return Epochs.has(terms, term, index) || (hasOlderTerms && term > 0 && !lack(term, index));
+        }
+    }
+
+    private Survivors survivorsIn(Epoch epoch) {
+        Optional<EpochEnd> found = epoch.getEarlierList().stream()
+                .filter(end -> end.getNumber() == logEpoch)
+                .findFirst();
+        if (found.isEmpty()) {
+            return new Survivors(epoch, Long.MAX_VALUE, false);
+        }
+        EpochEnd end = found.get();
+        Epoch.Builder terms = epoch.toBuilder();
+        for (TermEnd term : end.getTermsList()) {
+            terms.addTerms(term.toBuilder().setIndex(Math.min(term.getIndex(), end.getIndex())));
+        }
+        return new Survivors(
+                terms.build(),
+                end.getIndex(),
+                end.getTermsCount() > 0 || end.equals(epoch.getEarlierList().getLast()));
+    }
+
+    private long lastCommon(SegmentLog log, Survivors survivors) throws IOException {
+        if (leftAfter.isPresent()) {
+            return leftAfter.getAsLong();
+        }
         long index = log.lastIndex();
-        while (index >= log.firstIndex()
-                && Epochs.lacks(epoch, log.read(index).orElseThrow().term(), index)) {
+        while (index >= log.firstIndex() && survivors.lack(termAt(log, index), index)) {
             index--;
         }
         return index;
     }
 
-    private static boolean isKept(SegmentLog log, long index, Epoch epoch) throws IOException {
-        return index >= log.firstIndex()
-                && Epochs.has(epoch, log.read(index).orElseThrow().term(), index);
+    private boolean isComplete(SegmentLog log, long common, Survivors survivors) throws IOException {
+        if (leftAfter.isPresent()) {
+            return common + 1 >= log.firstIndex();
+        }
+        // Two logs with entries of one leader are equal up to the earlier of those entries.
+        return common == 0
+                || survivors.have(termAt(log, common), common)
+                || Epochs.has(survivors.terms(), termAt(log, common + 1), common);
+    }
+
+    /** Returns 0 if the term is unknown. */
+    private long termAt(SegmentLog log, long index) throws IOException {
+        return log.read(index).map(LogRecord::term).orElse(snapshotTerms.getOrDefault(index, 0L));
     }
 }

@@ -85,6 +85,11 @@ public final class TailLogStorage implements LogStorage {
                 : 0;
     }
 
+    /** See {@link SegmentLog#bytesAfter}. */
+    public long bytesAfter(long index) {
+        return log().bytesAfter(index);
+    }
+
     /** The log write in progress. */
     public DiskWrite writing() {
         return writing;

@@ -2,6 +2,8 @@
 package io.meridian.store.logstorage;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
@@ -10,6 +12,10 @@ import io.meridian.store.handoff.CallerRunsQueue;
 import io.meridian.store.handoff.RaftQueues;
 import io.meridian.store.peer.DedicatedLoops;
 import io.meridian.store.transport.Replicators;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.invoke.VarHandle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +36,45 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A follower's entries are written on the loop that read them if that is {@linkplain DedicatedLoops#loopForSync
  * allowed}, otherwise on the log's own thread (ADR 0093).
+ *
+ * <p>JRaft compacts the log up to the previous snapshot. This log stops at the oldest {@linkplain Retained retained}
+ * one.
  */
 public final class WakingLog extends LogManagerImpl {
     private static final Logger LOG = LoggerFactory.getLogger(WakingLog.class);
 
+    private static final VarHandle LAST_SNAPSHOT;
+
+    /** Takes the first index to keep, and the held write lock, which it releases. */
+    private static final MethodHandle TRUNCATE_PREFIX;
+
+    static {
+        try {
+            MethodHandles.Lookup jraft = MethodHandles.privateLookupIn(LogManagerImpl.class, MethodHandles.lookup());
+            LAST_SNAPSHOT = jraft.findVarHandle(LogManagerImpl.class, "lastSnapshotId", LogId.class);
+            TRUNCATE_PREFIX = jraft.findVirtual(
+                    LogManagerImpl.class,
+                    "truncatePrefix",
+                    MethodType.methodType(boolean.class, long.class, Lock.class));
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException("this version of JRaft compacts its log differently", changed);
+        }
+    }
+
+    /** The older snapshots after which the log must be kept. */
+    public interface Retained {
+        /** {@link Long#MAX_VALUE} if there is none. */
+        default long oldestIndex() {
+            return Long.MAX_VALUE;
+        }
+
+        /** The term of the last entry of the snapshot at this index; 0 if there is none. */
+        default long termAt(long index) {
+            return 0;
+        }
+    }
+
+    private final Retained retained;
     private final BiConsumer<String, Runnable> threadOfNode;
     // By waiter id. Also guards lastNumber.
     private final Map<Long, Waiter> waiters = new HashMap<>();
@@ -56,9 +97,15 @@ public final class WakingLog extends LogManagerImpl {
         }
     }
 
-    /** @param threadOfNode runs a node's task on another thread, without blocking */
+    /** Creates a log that retains nothing beyond what JRaft does. */
     public WakingLog(BiConsumer<String, Runnable> threadOfNode) {
+        this(threadOfNode, new Retained() {});
+    }
+
+    /** @param threadOfNode runs a node's task on another thread, without blocking */
+    public WakingLog(BiConsumer<String, Runnable> threadOfNode, Retained retained) {
         this.threadOfNode = threadOfNode;
+        this.retained = retained;
     }
 
     @Override
@@ -176,6 +223,61 @@ public final class WakingLog extends LogManagerImpl {
     public @Nullable LogEntry getEntry(long index) {
         LogEntry entry = super.getEntry(index);
         return entry == TailLogStorage.COMPACTED ? null : entry;
+    }
+
+    /** Also knows the terms of retained snapshots, which a leader needs to send the entry after one. */
+    @Override
+    public long getTerm(long index) {
+        long term = super.getTerm(index);
+        return term != 0 ? term : retained.termAt(index);
+    }
+
+    @Override
+    public void setSnapshot(SnapshotMeta meta) {
+        long previous;
+        boolean retainsMore;
+        appendLock.lock();
+        try {
+            LogId last = (LogId) LAST_SNAPSHOT.get(this);
+            previous = last.getIndex();
+            retainsMore = retained.oldestIndex() < previous
+                    && previous < meta.getLastIncludedIndex()
+                    && super.getTerm(meta.getLastIncludedIndex()) == meta.getLastIncludedTerm();
+            if (retainsMore) {
+                // JRaft compacts nothing at a first snapshot, and so does not wait for the disk under this lock.
+                last.setIndex(0);
+                super.setSnapshot(meta);
+            }
+        } finally {
+            appendLock.unlock();
+        }
+        if (retainsMore) {
+            compactUpTo(previous);
+        } else {
+            super.setSnapshot(meta);
+        }
+    }
+
+    /** JRaft calls this instead of saving a snapshot that would have no new entries. */
+    @Override
+    public void clearBufferedLogs() {
+        compactUpTo(Long.MAX_VALUE);
+    }
+
+    /** Drops the entries up to an index, except those after the newest snapshot or a retained one. May block. */
+    public void compactUpTo(long index) {
+        appendLock.lock();
+        long snapshot = ((LogId) LAST_SNAPSHOT.get(this)).getIndex();
+        long firstKept = Math.min(index, Math.min(snapshot, retained.oldestIndex())) + 1;
+        if (firstKept <= getFirstLogIndex()) {
+            appendLock.unlock();
+            return;
+        }
+        try {
+            var _ = (boolean) TRUNCATE_PREFIX.invokeExact((LogManagerImpl) this, firstKept, appendLock);
+        } catch (Throwable failed) { // a method handle may throw anything
+            throw new IllegalStateException("the log cannot be compacted", failed);
+        }
     }
 
     private void wake(Waiter waiter) {

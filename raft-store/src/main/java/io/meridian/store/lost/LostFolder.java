@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.lost;
 
+import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.store.files.IdentityFile;
+import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +28,18 @@ public record LostFolder(Path path) {
     /** The name of the old replica's directory in a folder that has one. */
     public static final String REPLICA = "replica";
 
+    /** The end of the name of a file with a database's keys as the old replica last had them. */
+    public static final String OLD_KEYS_SUFFIX = "-old-keys.rdb";
+
     private static final String CHECKING = "checking";
+    private static final String COVERAGE = "coverage";
+    private static final String COMPLETE = "complete";
+    private static final String EXPORTED = "exported";
+
+    /** Receives the last state of the old replica. */
+    public interface Export {
+        void of(GroupState state) throws IOException;
+    }
 
     /** Receives each write, and whether the old group refused it entirely. */
     public interface Visitor<E extends Exception> {
@@ -54,6 +68,29 @@ public record LostFolder(Path path) {
             }
         }
         return List.copyOf(byAge.values());
+    }
+
+    /** The folders with an old replica of a group for which {@link #recordCoverage} has not been called. */
+    public static List<LostFolder> ofUnknownCoverage(Path store, String group) {
+        String[] names = parentIn(store).toFile().list();
+        return Stream.of(names == null ? new String[0] : names)
+                .filter(name -> name.startsWith(group.replace('/', '-') + "-"))
+                .map(parentIn(store)::resolve)
+                .filter(path ->
+                        Files.exists(path.resolve(REPLICA).resolve(REPLICA)) && !Files.exists(path.resolve(COVERAGE)))
+                .map(LostFolder::new)
+                .toList();
+    }
+
+    /** The folders of a store that {@linkplain #lacksWrites lack writes}, including those that have none at all. */
+    public static List<LostFolder> incompleteIn(Path store) throws IOException {
+        List<LostFolder> found = new ArrayList<>();
+        for (Path path : list(parentIn(store))) {
+            if (Files.isDirectory(path) && new LostFolder(path).lacksWrites()) {
+                found.add(new LostFolder(path));
+            }
+        }
+        return found;
     }
 
     static List<Path> list(Path directory) throws IOException {
@@ -121,6 +158,65 @@ public record LostFolder(Path path) {
         }
     }
 
+    /** Records whether the log still had all of the lost writes. */
+    public void recordCoverage(boolean isComplete) throws IOException {
+        new IdentityFile(path, COVERAGE).write(Map.of(COMPLETE, Boolean.toString(isComplete)));
+    }
+
+    /** False for a folder of an earlier version that the node has not checked. */
+    public boolean isCoverageKnown() {
+        return Files.exists(path.resolve(COVERAGE));
+    }
+
+    private boolean isRecorded(String fact) throws IOException {
+        IdentityFile file = new IdentityFile(path, COVERAGE);
+        try {
+            return file.exists() && Boolean.parseBoolean(file.read().get(fact));
+        } catch (StoreException damaged) {
+            throw new IOException(damaged.getMessage(), damaged);
+        }
+    }
+
+    /**
+     * Whether the folder is incomplete: some lost writes may be in none of its files, except as part of the old state.
+     */
+    public boolean lacksWrites() throws IOException {
+        if (isCoverageKnown()) {
+            return !isRecorded(COMPLETE);
+        }
+        // From an earlier version: the node has yet to check it, or it is that of a missed switch.
+        return Files.exists(path.resolve(REPLICA).resolve(REPLICA))
+                || list(path).stream().anyMatch(file -> file.toString().endsWith(OLD_KEYS_SUFFIX));
+    }
+
+    /** Whether the folder is incomplete, and has an old replica whose state has yet to be exported. */
+    public boolean needsExport() throws IOException {
+        return Files.exists(path.resolve(REPLICA)) && lacksWrites() && !isRecorded(EXPORTED);
+    }
+
+    /**
+     * Loads the old replica's last state, exports it, and records that.
+     *
+     * @param hasMemory whether the heap can hold the state at this size; IllegalStateException is thrown if not
+     */
+    public void export(CommandTable commands, LongPredicate hasMemory, Export export) throws IOException {
+        Path marker = path.resolve(CHECKING);
+        if (Files.exists(marker)) {
+            throw new IOException(describeExit(marker));
+        }
+        Files.createFile(marker);
+        try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
+            export.of(replica.lastState());
+        } finally {
+            Files.deleteIfExists(marker);
+        }
+        new IdentityFile(path, COVERAGE).write(Map.of(COMPLETE, "false", EXPORTED, "true"));
+    }
+
+    private static String describeExit(Path marker) {
+        return "the node exited during an earlier check; delete " + marker + " to try again";
+    }
+
     /** Whether {@link #checkOutcomes} has run. */
     public boolean areOutcomesChecked() {
         return Files.exists(path.resolve(Refusals.NAME));
@@ -170,8 +266,7 @@ public record LostFolder(Path path) {
         Path marker = path.resolve(CHECKING);
         if (Files.exists(marker)) {
             Refusals found = scan(commands, _ -> false);
-            String why = "the node exited during an earlier check; delete " + marker + " to try again";
-            return found.because(why);
+            return found.because(describeExit(marker));
         }
         Files.createFile(marker);
         try {

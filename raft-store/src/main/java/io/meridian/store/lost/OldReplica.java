@@ -9,6 +9,7 @@ import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.Section;
+import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import java.io.Closeable;
@@ -20,18 +21,19 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the outcomes of lost writes by applying the set-aside replica's log to its snapshot. The state is private and
- * shares no lock with a running group; it is dropped as soon as it does not fit in memory. Not thread-safe.
+ * Finds the outcomes of lost writes by applying the set-aside replica's log to a snapshot from before them. The state
+ * is private and shares no lock with a running group; it is dropped as soon as it does not fit in memory. Not
+ * thread-safe.
  */
 final class OldReplica implements Closeable {
-    private static final String SNAPSHOT_PREFIX = "snapshot_";
     private static final String SNAPSHOT_FILE = "keyspace";
 
     private final Path directory;
@@ -68,6 +70,18 @@ final class OldReplica implements Closeable {
             throw new InterruptedIOException("the node is stopping");
         }
         return Optional.ofNullable(outcomes.get(write.id()));
+    }
+
+    /** The state after the log's last entry. Call it instead of {@link #outcomeOf}. */
+    GroupState lastState() throws IOException {
+        log = openLog();
+        GroupState last = load(log.firstIndex(), Long.MAX_VALUE);
+        state = last;
+        applyUpTo(log.lastIndex());
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("the node is stopping");
+        }
+        return last;
     }
 
     String whyUnknown() {
@@ -118,7 +132,8 @@ final class OldReplica implements Closeable {
     }
 
     private Path snapshotFile(long index) {
-        return directory.resolve("snapshot").resolve(SNAPSHOT_PREFIX + index).resolve(SNAPSHOT_FILE);
+        return Objects.requireNonNull(ReplicaFolder.allSnapshotsIn(directory).get(index))
+                .resolve(SNAPSHOT_FILE);
     }
 
     private void applyUpTo(long index) throws IOException {
@@ -139,8 +154,9 @@ final class OldReplica implements Closeable {
 
     private GroupState load(long firstInLog, long firstLost) throws IOException {
         requireMemory(0);
-        long snapshot = newestSnapshot();
-        if (snapshot == 0 || (snapshot >= firstLost && firstInLog == 1)) {
+        Long before = ReplicaFolder.allSnapshotsIn(directory).lowerKey(firstLost);
+        long snapshot = before != null && before + 1 >= firstInLog ? before : firstInLog == 1 ? 0 : newestSnapshot();
+        if (snapshot == 0) {
             nextIndex = 1;
             return new GroupState(commands);
         }
@@ -157,17 +173,9 @@ final class OldReplica implements Closeable {
     }
 
     /** The newest snapshot's index; 0 if there is none. */
-    private long newestSnapshot() throws IOException {
-        if (!Files.isDirectory(directory.resolve("snapshot"))) {
-            return 0;
-        }
-        try (Stream<Path> all = Files.list(directory.resolve("snapshot"))) {
-            return all.map(path -> path.getFileName().toString())
-                    .filter(name -> name.matches(SNAPSHOT_PREFIX + "\\d+"))
-                    .mapToLong(name -> Long.parseLong(name.substring(SNAPSHOT_PREFIX.length())))
-                    .max()
-                    .orElse(0);
-        }
+    private long newestSnapshot() {
+        NavigableMap<Long, Path> all = ReplicaFolder.allSnapshotsIn(directory);
+        return all.isEmpty() ? 0 : all.lastKey();
     }
 
     private void apply(GroupState to, LogRecord record) {

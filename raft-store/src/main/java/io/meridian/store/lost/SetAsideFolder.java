@@ -28,7 +28,6 @@ import java.util.regex.Pattern;
  */
 public record SetAsideFolder(Path path) {
     private static final Pattern FILE_OF_DATABASE = Pattern.compile("database-(\\d{1,9})[-.].*");
-    private static final String OLD_KEYS_SUFFIX = ".rdb";
 
     /** Where a store with this directory keeps the replicas whose writes it has not extracted. */
     public static Path keptIn(Path store) {
@@ -59,7 +58,7 @@ public record SetAsideFolder(Path path) {
     }
 
     private static boolean isOldKeys(Path file) {
-        return file.toString().endsWith(OLD_KEYS_SUFFIX);
+        return file.toString().endsWith(LostFolder.OLD_KEYS_SUFFIX);
     }
 
     /** The files that belong to a single database, with its id. */
@@ -87,6 +86,11 @@ public record SetAsideFolder(Path path) {
         return files;
     }
 
+    /** Whether the old replica has records of topics. */
+    public boolean hasSegments() throws IOException {
+        return !segmentFiles().isEmpty();
+    }
+
     /** The databases that have segment files in the folder, or writes or keys outside its old replica. */
     public Set<Integer> databases() throws IOException {
         Set<Integer> ids = new TreeSet<>(filesOfDatabases().values());
@@ -109,8 +113,8 @@ public record SetAsideFolder(Path path) {
     }
 
     /**
-     * Erases some of the {@link #databases}, and returns whether it could. A folder of version 0.1 stays as it is,
-     * because its {@code .resp} files together identify where in the log the lost writes start.
+     * Erases some of the {@link #databases}, and returns whether it could. A folder of version 0.1 keeps its {@code
+     * .resp} files, because together they identify where in the log the lost writes start.
      */
     public boolean erase(Set<Integer> databases) throws IOException {
         boolean hadSegments = delete(segmentFiles(), databases);
@@ -118,7 +122,11 @@ public record SetAsideFolder(Path path) {
             Folders.sync(segmentFolder());
         }
         if (!hasWritesFile() && hasReplica()) {
-            return hadSegments;
+            Map<Path, Integer> exports = filesOfDatabases();
+            exports.keySet().removeIf(file -> file.toString().endsWith(".resp"));
+            boolean hadExports = delete(exports, databases);
+            Folders.sync(path);
+            return hadSegments || hadExports;
         }
         // The files first, which makes room for the rewrite.
         var _ = delete(filesOfDatabases(), databases);

@@ -9,6 +9,8 @@
  * database-0-watched.resp  the same for transactions with WATCH
  * moves                    the {@code MovesFile}: which writes a move has copied, and so are not lost
  * refused                  the {@code Refusals}: which commands the old group refused, and so are not lost
+ * coverage                 whether the log still had all lost writes, and if not, whether the old state is exported
+ * database-0-old-*         that export: keys, messages and records
  * replayed, skipped        the {@code ReplayProgress} of {@code admin replay-lost}
  * </pre>
  */

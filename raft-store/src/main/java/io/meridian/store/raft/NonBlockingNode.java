@@ -225,12 +225,9 @@ class NonBlockingNode extends NodeImpl {
         }
     }
 
-    /**
-     * Compacts the log up to the newest snapshot. Normally the log since the previous snapshot is kept for lagging
-     * replicas, which will now need the snapshot. Blocks on the disk.
-     */
-    void compactLog() {
-        ((LogManager) LOG_MANAGER.get(this)).clearBufferedLogs();
+    /** See {@link WakingLog#compactUpTo}. The node must have started. */
+    void compactLog(long index) {
+        ((WakingLog) LOG_MANAGER.get(this)).compactUpTo(index);
     }
 
     /**

@@ -151,9 +151,9 @@ public final class RaftMember implements Supplier<Node> {
     }
 
     /** See {@link NonBlockingNode#compactLog}. */
-    void cutLog() {
+    void compactLog(long index) {
         if (isStarted) {
-            node.compactLog();
+            node.compactLog(index);
         }
     }
 
@@ -423,7 +423,7 @@ public final class RaftMember implements Supplier<Node> {
         RestoredReplica.adopt(folder, options.getInitialConf().contains(self()), storage, options);
         transport.answerTerm(raftName, folder.directoryId(), storage::term);
         transport.guardEntries(raftName, guard::refusal);
-        storage.beforeLogOpens(() -> node.install(new WakingLog(this::replicate)));
+        storage.beforeLogOpens(() -> node.install(new WakingLog(this::replicate, storage.retained())));
         @Nullable RuntimeException unexpected = null;
         boolean started = false;
         try {

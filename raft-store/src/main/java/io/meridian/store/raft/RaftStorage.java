@@ -16,9 +16,11 @@ import io.meridian.store.files.VoteFile;
 import io.meridian.store.logstorage.StorageCallbacks;
 import io.meridian.store.logstorage.TailLogStorage;
 import io.meridian.store.snapshot.ChecksummedSnapshots;
+import io.meridian.store.snapshot.RetainedSnapshots;
 import io.meridian.store.snapshot.SnapshotInbox;
 import io.meridian.store.time.NodeClock;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
     private final NodeClock nodeClock;
     private final @Nullable ReplicaFolder folder;
     private final @Nullable SnapshotInbox inbox;
+    private final @Nullable RetainedSnapshots retained;
     private volatile @Nullable TailLogStorage log;
     private volatile @Nullable VoteFile votes;
     private volatile @Nullable String problem;
@@ -56,7 +59,25 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         this.inbox = folder == null || disk == null
                 ? null
                 : new SnapshotInbox(folder.snapshot().resolve("partial"), disk, isVoter, nodeClock);
+        this.retained = folder == null ? null : new RetainedSnapshots(folder);
         this.nodeClock = nodeClock;
+    }
+
+    /** The older snapshots of a storage that has a folder. */
+    RetainedSnapshots retained() {
+        return Objects.requireNonNull(retained);
+    }
+
+    /** The index of the first entry on disk; 1 until the log is open. */
+    long firstIndex() {
+        TailLogStorage open = log;
+        return open == null ? 1 : open.getFirstLogIndex();
+    }
+
+    /** See {@link TailLogStorage#bytesAfter}. */
+    long bytesAfter(long index) {
+        TailLogStorage open = log;
+        return open == null ? 0 : open.bytesAfter(index);
     }
 
     /** The last index written and synced since the log was opened; 0 if there is none. */
@@ -133,7 +154,12 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         return folder == null || inbox == null
                 ? super.createSnapshotStorage(options)
                 : new ChecksummedSnapshots(
-                        folder, inbox, options.getRaftOptions(), reason -> problem = reason, callbacks::accepts);
+                        folder,
+                        retained(),
+                        inbox,
+                        options.getRaftOptions(),
+                        reason -> problem = reason,
+                        callbacks::accepts);
     }
 
     private final class Votes extends VoteFile {

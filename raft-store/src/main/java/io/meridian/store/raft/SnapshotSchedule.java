@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * Triggers a replica's snapshots when they are due.
  *
  * <p>With each snapshot JRaft compacts the log up to the previous one. A leader therefore takes none while another
- * replica has not passed the latest: that replica may be receiving it, and will continue from there in the log. The
- * backup archive counts as such a replica.
+ * replica has not passed the latest: that replica may be receiving it, and will continue from there in the log.
+ * {@link LogRetention} keeps what other regions and the archive lack, without delaying snapshots.
  */
 public final class SnapshotSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
@@ -54,10 +54,10 @@ public final class SnapshotSchedule {
     private final AppliedState state;
     private final SnapshotFiles files;
     private final LaggingReplicas others;
+    private final LogRetention retention;
     private final RaftMember raft;
     // When another replica was last seen to need the log that the next snapshot would compact.
     private long neededNanos;
-    private volatile long archivedIndex = Long.MAX_VALUE;
     // When this replica last had enough disk space.
     private long hadSpaceNanos;
     private volatile long startedNanos;
@@ -85,6 +85,7 @@ public final class SnapshotSchedule {
             AppliedState state,
             SnapshotFiles files,
             LaggingReplicas others,
+            LogRetention retention,
             RaftMember raft,
             NodeClock nodeClock) {
         this.group = group;
@@ -95,6 +96,7 @@ public final class SnapshotSchedule {
         this.state = state;
         this.files = files;
         this.others = others;
+        this.retention = retention;
         this.raft = raft;
         this.nodeClock = nodeClock;
         this.neededNanos = nodeClock.nanos() - KEPT_NANOS;
@@ -116,9 +118,12 @@ public final class SnapshotSchedule {
      */
     public void tick(boolean isLeading, long shrunkBytesMax) {
         others.tick();
+        if (retention.tick(isLeading, files.newest().fileBytes()) && needsSpace()) {
+            keptBytes = Long.MAX_VALUE;
+        }
         if (isLeading) {
             long newest = folder.newestSnapshot();
-            boolean isNeeded = newest > 0 && (archivedIndex < newest || others.needLogAfter(newest));
+            boolean isNeeded = newest > 0 && others.needLogAfter(newest);
             neededNanos = nodeClock.nanos() - (isNeeded ? 0 : KEPT_NANOS);
         }
         boolean isLogNeeded = nodeClock.nanos() - neededNanos < KEPT_NANOS;
@@ -129,9 +134,11 @@ public final class SnapshotSchedule {
         // needs the log may be unable to accept it; after a while it gets the snapshot instead.
         boolean mustCompact = lacksSpace || disk.isExhausted() || nodeClock.nanos() - hadSpaceNanos > KEPT_NANOS;
         // Not on a disk that is merely short of space: the backup archive may not have read that log yet.
-        if (keptBytes > cadence.shortLogBytes(0) && needsSpace() && (!isLogNeeded || mustCompact)) {
+        if (keptBytes > cadence.shortLogBytes(0)
+                && needsSpace()
+                && (mustCompact || !(isLogNeeded || retention.isNeededUpTo(folder.newestSnapshot())))) {
             keptBytes = 0;
-            raft.cutLog();
+            raft.compactLog(Long.MAX_VALUE);
         }
         // This node's ability to restart takes priority over the log that another node needs.
         boolean hasShrunk = applier.sinceSnapshot().peakBytes() - state.memory().pinnedBytes() > shrunkBytesMax;
@@ -181,9 +188,8 @@ public final class SnapshotSchedule {
         return needsEntry;
     }
 
-    /** Records how far the archive has read the log; {@link Long#MAX_VALUE} if it does not read from this node. */
-    public void archivedUpTo(long index) {
-        archivedIndex = index;
+    public LogRetention retention() {
+        return retention;
     }
 
     /** Whether a snapshot is in progress, from before its walk starts until its files are in place. */

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
@@ -22,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +42,20 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
     private static final String SEAL = "seal";
     private static final String CHECKSUM = "description-crc32c";
 
+    /** After this many transfers of a retained snapshot the newest is sent, in case the old one is the problem. */
+    private static final int RETAINED_TRANSFERS_MAX = 16;
+
     private final ReplicaFolder folder;
+    private final RetainedSnapshots retained;
     private final RaftOptions options;
     private final Consumer<String> whenDamaged;
     private final Acceptance acceptance;
     private final SnapshotInbox inbox;
+    private volatile @Nullable Endpoint address;
+    private final AtomicBoolean isLoaded = new AtomicBoolean();
+    // The retained snapshot that was last sent, and how often. Guarded by the monitor.
+    private long sentIndex;
+    private int transfers;
 
     /** Decides whether a completely received snapshot may replace the local state. */
     @FunctionalInterface
@@ -55,12 +66,14 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
     /** @param whenDamaged receives a message for the operator if the newest snapshot is rejected at startup */
     public ChecksummedSnapshots(
             ReplicaFolder folder,
+            RetainedSnapshots retained,
             SnapshotInbox inbox,
             RaftOptions options,
             Consumer<String> whenDamaged,
             Acceptance acceptance) {
         super(folder.snapshot().toString(), "", options);
         this.folder = folder;
+        this.retained = retained;
         this.options = options;
         this.whenDamaged = whenDamaged;
         this.acceptance = acceptance;
@@ -77,8 +90,9 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
         }
         try {
             inbox.clear();
+            retained.open();
         } catch (IOException failed) {
-            LOG.error("a partly received snapshot cannot be deleted: {}", failed.toString());
+            LOG.error("unfinished snapshots in {} cannot be deleted: {}", folder.directory(), failed.toString());
             return false;
         }
         return super.init(null);
@@ -96,7 +110,37 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
     }
 
     @Override
+    public void setServerAddr(Endpoint own) {
+        super.setServerAddr(own);
+        address = own;
+    }
+
+    /**
+     * Opens the newest snapshot at the first call, with which JRaft starts. Later calls are for a snapshot to send:
+     * that is the oldest retained one, so that its receiver gets the retained entries too.
+     */
+    @Override
     public @Nullable SnapshotReader open() {
+        SnapshotReader oldest = isLoaded.getAndSet(true) ? openRetained() : null;
+        return oldest != null ? oldest : openNewest();
+    }
+
+    private synchronized @Nullable SnapshotReader openRetained() {
+        long index = retained.oldestIndex();
+        Endpoint own = address;
+        if (own == null || retained.termAt(index) == 0) {
+            return null;
+        }
+        transfers = index == sentIndex ? Math.min(transfers, RETAINED_TRANSFERS_MAX) + 1 : 1;
+        sentIndex = index;
+        // A reader that closes drops a reference in its storage, which must not be this one.
+        LocalSnapshotStorage unused = new LocalSnapshotStorage(folder.retained().toString(), "", options);
+        LocalSnapshotReader reader = new LocalSnapshotReader(
+                unused, null, own, options, retained.pathOf(index).toString());
+        return transfers <= RETAINED_TRANSFERS_MAX && reader.init(null) ? reader : null;
+    }
+
+    private @Nullable SnapshotReader openNewest() {
         long index = getLastSnapshotIndex();
         Optional<String> problem = problemWith(index);
         while (problem.isPresent() && index != getLastSnapshotIndex()) {
@@ -127,7 +171,7 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
      */
     @Nullable
     SnapshotReader openIfPresent(Description description) {
-        return getLastSnapshotIndex() == description.meta().getLastIncludedIndex() ? open() : null;
+        return getLastSnapshotIndex() == description.meta().getLastIncludedIndex() ? openNewest() : null;
     }
 
     /**
@@ -217,7 +261,7 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
         return HexFormat.of().toHexDigits((int) sum.getValue());
     }
 
-    /** Writes the checksum whenever the metadata is written. */
+    /** Writes the checksum with the metadata, which is the last step before a snapshot replaces the newest. */
     private final class ChecksummingWriter extends LocalSnapshotWriter {
         ChecksummingWriter(String path) {
             super(path, ChecksummedSnapshots.this, options);
@@ -229,6 +273,7 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
                 return false;
             }
             writeChecksum(Path.of(getPath()));
+            retained.retainNewest();
             return true;
         }
     }

@@ -112,6 +112,19 @@ public final class PeerRegions {
         return byNode.containsKey(node);
     }
 
+    /** Groups those of the nodes that are in other regions by the region's name. */
+    public Map<String, List<String>> remoteByRegion(List<String> some) {
+        Map<String, RemoteRegion> known = byNode;
+        Map<String, List<String>> grouped = new HashMap<>();
+        for (String node : some) {
+            RemoteRegion region = known.get(node);
+            if (region != null) {
+                grouped.computeIfAbsent(region.name, _ -> new ArrayList<>()).add(node);
+            }
+        }
+        return grouped;
+    }
+
     /** The node's region; null if it is this node's region, or unknown. */
     @Nullable
     RemoteRegion of(String node) {

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,12 +129,32 @@ final class EpochsTest {
         assertThat(lostWrites(second).isComplete()).isFalse();
     }
 
+    /** The first failover's source had an entry 3 that was never committed, and that the old voters replaced. */
+    @Test
+    void aReplicaThatReturnsAfterASecondFailoverFindsItsLostWrites() throws Exception {
+        try (SegmentLog log = SegmentLog.open(Files.createDirectories(folder.resolve("log")), _ -> {})) {
+            TestClient client = new TestClient();
+            log.append(List.of(record(1, 1, client.batch("SET k v")), record(2, 1, client.batch("SET k v"))));
+            log.append(List.of(record(3, 2, client.batch("INCR n")), record(4, 2, client.batch("INCR n"))));
+        }
+        Epoch.Builder second = Epoch.newBuilder()
+                .addTerms(TermEnd.newBuilder().setTerm(1L << 33).setIndex(900))
+                .addEarlier(EpochEnd.newBuilder()
+                        .setIndex(3)
+                        .addTerms(TermEnd.newBuilder().setTerm(1).setIndex(3)))
+                .addEarlier(EpochEnd.newBuilder().setNumber(7).setIndex(900));
+
+        assertThat(lostWrites(second.build())).isEqualTo(new LostWrites.Found(2, true));
+
+        second.getEarlierBuilder(0).clearTerms();
+        assertThat(lostWrites(second.build()))
+                .as("in a topology of version 0.3.0")
+                .isEqualTo(new LostWrites.Found(1, false));
+    }
+
     private LostWrites.Found lostWrites(Epoch epoch) throws IOException {
-        return LostWrites.save(
-                folder.resolve("log"),
-                epoch,
-                OptionalLong.empty(),
-                new LostWriter(folder.resolve("lost"), AllCommands.TABLE, "us/0", 0));
+        return new LostWrites(folder.resolve("log"), 0, OptionalLong.empty(), Map.of())
+                .save(epoch, new LostWriter(folder.resolve("lost"), AllCommands.TABLE, "us/0", 0));
     }
 
     private static LogRecord record(long index, long term, CommandBatch batch) {

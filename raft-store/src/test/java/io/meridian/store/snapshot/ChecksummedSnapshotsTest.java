@@ -50,8 +50,10 @@ final class ChecksummedSnapshotsTest {
     }
 
     private ChecksummedSnapshots storage() throws IOException, StoreException {
+        ReplicaFolder folder = ReplicaFolder.open(directory, "cluster", "a", "here/0", List.of("a"));
         return new ChecksummedSnapshots(
-                ReplicaFolder.open(directory, "cluster", "a", "here/0", List.of("a")),
+                folder,
+                new RetainedSnapshots(folder),
                 new SnapshotInbox(
                         directory.resolve("partial"), new DiskSpace(directory, 0), () -> true, NodeClock.ofSystem()),
                 new RaftOptions(),

@@ -320,6 +320,12 @@ final class Settings {
             "16GiB",
             "The log size that always triggers a snapshot. Up to three times as much log may be "
                     + "retained for a distant replica.");
+    static final Setting<Long> RETAINED_LOG_BYTES = withDefault(
+            "raft.retained-log-bytes",
+            SettingType.bytes("0", "1TiB"),
+            "1GiB",
+            "How much log each replica may keep while another region or the backup archive lacks it. It is raised to "
+                    + "three times the larger of `raft.snapshot-log-bytes` and the group's snapshot. 0 keeps none.");
 
     static final Setting<Integer> LEVEL_MAX = withDefault(
             "raft.level-max",
@@ -483,6 +489,7 @@ final class Settings {
                             SNAPSHOT_LOG_BYTES,
                             SNAPSHOT_LOG_PERCENT,
                             SNAPSHOT_LOG_BYTES_MAX,
+                            RETAINED_LOG_BYTES,
                             LEVEL_MAX,
                             VERIFY_INTERVAL,
                             RELAY,

@@ -134,7 +134,12 @@ public final class Serving implements AutoCloseable {
         try {
             this.transport = opened(PeerTransport.open(self, shared.addresses(), peers, shared.peerThreads(), options));
             this.store = opened(Store.open(
-                    new StoreOptions(config.cluster(), node, config.data().resolve(NodeDirectory.STORE), tuning()),
+                    new StoreOptions(
+                            config.cluster(),
+                            node,
+                            config.data().resolve(NodeDirectory.STORE),
+                            tuning(),
+                            config.backup().isPresent()),
                     transport,
                     peers,
                     AllCommands.TABLE,
@@ -312,7 +317,8 @@ public final class Serving implements AutoCloseable {
                                         config.raft().snapshotLogBytes(),
                                         config.raft().snapshotLogBytesMax()),
                                 config.raft().snapshotLogPercent(),
-                                config.raft().snapshotInterval().toMillis()))
+                                config.raft().snapshotInterval().toMillis(),
+                                config.raft().retainedLogBytes()))
                 .withWaitingBytes(waitingBytes)
                 .withMemoryBytesMax(limits.memoryBytes());
     }

@@ -155,7 +155,8 @@ final class FailedOverMoveIT {
     @ValueSource(booleans = {false, true})
     @Tag("long")
     void writesAtASourceThatMissedTheSwitchAreKeptAsLostWrites(boolean isLogCompacted) throws Exception {
-        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "").with("raft: {election: 700ms}");
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "")
+                .with("raft: {election: 700ms, retained-log-bytes: " + (isLogCompacted ? "0" : "1GiB") + "}");
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
@@ -171,7 +172,10 @@ final class FailedOverMoveIT {
                     .contains("[eu/0, us/0] do not respond either");
             operator.runUntilDone("us-1", failOver + "&accept-loss");
             awaitReply(cluster, "us-1", "SET p:early 1", "OK");
-            for (int i = 0; isLogCompacted && i < 2; i++) {
+            try (Client client = cluster.client("us-1")) {
+                assertThat(client.run("LPUSH p:early refused")).startsWith("-WRONGTYPE");
+            }
+            for (int i = 0; i < 3; i++) {
                 run(cluster, "us-1", "INCR q:snapshots");
                 Await.until("a snapshot is saved", () -> snapshot(cluster.replica("us-1", "ap")));
             }
@@ -194,9 +198,11 @@ final class FailedOverMoveIT {
                         .startsWith("REDIS")
                         .contains("p:early")
                         .doesNotContain("q:");
+                assertThat(operator.post("us-1", "doctor").body()).contains("is incomplete");
             } else {
                 awaitReply(cluster, "us-1", "MGET p:copied p:early p:late q:stays", "[1, (nil), (nil), 3]");
-                operator.runUntilDone("us-1", "replay-lost?run=3");
+                assertThat(operator.runUntilDone("us-1", "replay-lost?run=3"))
+                        .contains("1 writes are skipped: the old group had refused");
                 awaitReply(cluster, "us-1", "MGET p:copied p:early p:late q:stays", "[1, 1, 2, 3]");
             }
         }

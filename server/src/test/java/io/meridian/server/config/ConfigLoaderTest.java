@@ -145,7 +145,6 @@ final class ConfigLoaderTest {
                         10_000,
                         64L << 20,
                         256L << 20));
-        Duration verify = Duration.ofHours(6);
         assertThat(config.raft())
                 .isEqualTo(new RaftSettings(
                         Duration.ofMillis(1_500),
@@ -153,8 +152,9 @@ final class ConfigLoaderTest {
                         256L << 20,
                         16L << 30,
                         50,
+                        1L << 30,
                         0,
-                        verify,
+                        Duration.ofHours(6),
                         true,
                         64L << 20));
         assertThat(config.eventLoops()).isEqualTo(Runtime.getRuntime().availableProcessors());

@@ -59,7 +59,7 @@ final class LearnerIT {
 
     @Test
     void learnerThatWasDownInstallsASnapshot() throws Exception {
-        ClusterPlan plan = new ClusterPlan(List.of("us", "eu"), 1, 150, "");
+        ClusterPlan plan = new ClusterPlan(List.of("us", "eu"), 1, 150, "raft: {retained-log-bytes: 0}\n");
         try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
             cluster.stop("eu-1");
             try (Client client = cluster.client("us-1")) {
