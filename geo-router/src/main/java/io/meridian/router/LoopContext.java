@@ -7,6 +7,7 @@ import io.meridian.router.common.Loop;
 import io.meridian.router.propose.ProposalBuffers;
 import io.meridian.router.pubsub.Subscribers;
 import io.meridian.router.route.GroupRoute;
+import io.meridian.router.route.InternalReader;
 import io.meridian.router.route.LeaderCalls;
 import io.meridian.router.session.GroupAccess;
 import io.meridian.router.stats.LoopCommandStats;
@@ -43,6 +44,7 @@ public final class LoopContext {
                         node.longReads().budgets()),
                 new LeaderCalls(loop),
                 node.peers(),
+                new InternalReader(node.context(), node.routeTable(), node.peers()),
                 node.longReads(),
                 node.blockedClients());
         this.listeners = new Subscribers(

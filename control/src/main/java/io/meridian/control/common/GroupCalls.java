@@ -15,19 +15,17 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.Epoch;
 import io.meridian.router.Router;
+import io.meridian.router.route.FailoverSafety;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.router.route.InternalReader;
-import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,14 +198,8 @@ public final class GroupCalls {
         }
     }
 
-    /** See {@link InternalReader#awaitOnDisk}. */
-    public Set<String> awaitOnDisk(
-            Layout.Fence entry, Set<String> known, Predicate<Set<String>> isEnough, Duration timeout) {
-        try {
-            return reader.awaitOnDisk(entry, known, isEnough, timeout);
-        } catch (InterruptedException _) {
-            throw ControlException.interrupted(Kind.UNKNOWN);
-        }
+    public FailoverSafety safetyOf(Layout.Fence entry) {
+        return new FailoverSafety(reader, entry);
     }
 
     /** The content of a bulk reply; throws for an error. */

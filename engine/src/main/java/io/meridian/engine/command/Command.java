@@ -243,6 +243,12 @@ public abstract sealed class Command {
         Reply on(Keyspace keys, EntryContext at);
     }
 
+    /**
+     * A write that may take a right away. Its client gets a successful reply only once a failover could no longer undo
+     * it.
+     */
+    public interface Revocation extends Mutation {}
+
     /** A write with {@link Flag#ESSENTIAL}. Whether it succeeds does not depend on what other kinds of writes do. */
     public interface Essential extends Mutation {
         /** Makes the changes of {@link #on}, or throws its error, and returns the action that undoes them. */

@@ -23,6 +23,9 @@ public interface QueueOperation<R> {
     /** A write. One that adds data calls {@link QueueState#requireMemory}. */
     interface Write<R> extends QueueOperation<R> {}
 
+    /** A write that takes a right away; see {@code Command.Revocation}. */
+    interface Revocation<R> extends Write<R> {}
+
     /** A write that only cancels or deletes, and therefore also runs on a full disk. */
     interface Removal<R> extends QueueOperation<R> {}
 }

@@ -35,7 +35,7 @@ public final class SigningKeyOperations {
      */
     @Replay.As(Replay.MANUAL)
     public record RotateSigningKeys(String next, Optional<String> retired)
-            implements QueueOperation.Write<SigningKeys> {
+            implements QueueOperation.Revocation<SigningKeys> {
         public RotateSigningKeys(String next) {
             this(next, Optional.empty());
         }

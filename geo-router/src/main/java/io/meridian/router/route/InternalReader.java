@@ -7,21 +7,14 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.KeyNeeds;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.Layout;
-import io.meridian.metadata.GroupId;
-import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.router.common.NodeContext;
-import io.meridian.rpc.Broadcast;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the node's own queries on any group, with one attempt each. Safe for any thread that may block. */
@@ -30,7 +23,7 @@ public final class InternalReader {
     private final RouteTable routeTable;
     private final Peers peers;
 
-    InternalReader(NodeContext context, RouteTable routeTable, Peers peers) {
+    public InternalReader(NodeContext context, RouteTable routeTable, Peers peers) {
         this.context = context;
         this.routeTable = routeTable;
         this.peers = peers;
@@ -97,37 +90,10 @@ public final class InternalReader {
         return answer.await(timeoutMillis);
     }
 
-    /**
-     * Asks a group's replicas, including this node's, whether they have applied an entry and synced it to disk. Waits
-     * until all have answered or are known to be down, until enough have confirmed, or until the timeout.
-     *
-     * @param known the nodes that need not be asked; they are part of the result
-     * @param isEnough is called on any thread, and must not block
-     */
-    public Set<String> awaitOnDisk(
-            Layout.Fence entry, Set<String> known, Predicate<Set<String>> isEnough, Duration timeout)
-            throws InterruptedException {
-        Peers.AwaitedEntry awaited =
-                new Peers.AwaitedEntry(entry.group(), entry.incarnation(), entry.epoch(), entry.index(), true);
-        Set<String> holders = ConcurrentHashMap.newKeySet();
-        holders.addAll(known);
-        List<String> asked = topology().findGroup(GroupId.parse(entry.group())).stream()
-                .flatMap(group -> group.nodes().stream())
-                .map(NodeId::name)
-                .filter(node -> !known.contains(node))
-                .toList();
-        CountDownLatch ended = new CountDownLatch(1);
-        var _ = Broadcast.send(
-                        asked,
-                        node -> hasOnDisk(node, awaited, timeout)
-                                .thenApply(has -> has && holders.add(node) && isEnough.test(holders)))
-                .until(Boolean::booleanValue)
-                .thenRun(ended::countDown);
-        var _ = ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        return Set.copyOf(holders);
-    }
-
-    private CompletableFuture<Boolean> hasOnDisk(String node, Peers.AwaitedEntry entry, Duration timeout) {
+    /** Asks a node, which may be this one, whether its replica has applied an entry and synced it to disk. */
+    CompletableFuture<Boolean> hasOnDisk(String node, Layout.Fence fence, Duration timeout) {
+        Peers.AwaitedEntry entry =
+                new Peers.AwaitedEntry(fence.group(), fence.incarnation(), fence.epoch(), fence.index(), true);
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         Replica own = route(entry.group()).map(GroupRoute::localReplica).orElse(null);
         if (!node.equals(context.self())) {

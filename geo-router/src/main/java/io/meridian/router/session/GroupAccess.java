@@ -4,6 +4,7 @@ package io.meridian.router.session;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.propose.ProposalBuffers;
+import io.meridian.router.route.InternalReader;
 import io.meridian.router.route.LeaderCalls;
 import io.meridian.router.route.Peers;
 
@@ -12,5 +13,6 @@ public record GroupAccess(
         ProposalBuffers proposalBuffers,
         LeaderCalls leaderCalls,
         Peers peers,
+        InternalReader reader,
         LongReads longReads,
         BlockedClients blockedClients) {}

@@ -58,7 +58,7 @@ public final class Multi {
     private boolean isLookup;
 
     /** A queued command, with the numbered database that was selected for it and any error from its parser. */
-    private record Queued(Command command, Args args, int number, Reply.@Nullable Failure refusal) {}
+    private record Queued(Command command, Args args, int number, Reply.@Nullable Failure refusal, boolean revokes) {}
 
     /** Makes the transaction idempotent: the group applies it once, however often it is sent. */
     void idempotent(Transaction.IdempotencyKey idempotency, boolean isImplied) {
@@ -108,31 +108,30 @@ public final class Multi {
     }
 
     void add(Command command, Args args, int number) {
-        Reply.Failure refusal = refusalOf(command, args);
-        queue.add(new Queued(command, args, selected == NONE ? number : selected, refusal));
+        Queued queued = parsed(command, args, selected == NONE ? number : selected);
+        queue.add(queued);
         if (command.spec().has(Flag.SELECTS)) {
             select(args);
         }
         bytes += CommandCodec.sizeOf(args);
         reads |= command instanceof Command.Read;
         writes |= command instanceof Command.Write;
-        changesRights |= Writes.changesRights(command);
+        changesRights |= queued.revokes();
         audited |= command.spec().has(Flag.AUDITED);
         hasEssential |= command.spec().has(Flag.ESSENTIAL);
         localCommands |= command instanceof Command.Local;
-        addsNothing &= refusal != null || command.spec().addsNothing();
+        addsNothing &= queued.refusal() != null || command.spec().addsNothing();
     }
 
-    /** The parser's error for a command, or null. EXEC returns that error without sending the command to the group. */
-    private static Reply.@Nullable Failure refusalOf(Command command, Args args) {
-        if (!(command instanceof Command.Local)) {
-            try {
-                var _ = command.parser().parse(args);
-            } catch (CommandException refused) {
-                return refused.reply();
-            }
+    /** EXEC returns a parser's error without sending the command to the group. */
+    private static Queued parsed(Command command, Args args, int number) {
+        try {
+            boolean revokes =
+                    !(command instanceof Command.Local) && command.parser().parse(args) instanceof Command.Revocation;
+            return new Queued(command, args, number, null, revokes);
+        } catch (CommandException refused) {
+            return new Queued(command, args, number, refused.reply(), false);
         }
-        return null;
     }
 
     /** A SELECT in a transaction applies to the commands after it. An invalid one has no effect. */
@@ -198,7 +197,7 @@ public final class Multi {
             }
             Args args = guard.prepared(command, queued.args());
             return new Queued(
-                    command, args, queued.number(), denial.map(Multi::changed).orElse(null));
+                    command, args, queued.number(), denial.map(Multi::changed).orElse(null), queued.revokes());
         });
     }
 
@@ -332,6 +331,23 @@ public final class Multi {
             }
         }
         return new Transaction(watches, commands, idempotent);
+    }
+
+    /** The group's reply, with an error in place of each revocation's success. The other replies stand. */
+    Reply withUnconfirmed(Reply fromGroup, Reply.Failure unsafe) {
+        if (!(fromGroup instanceof Reply.Array array)) {
+            return unsafe;
+        }
+        List<Reply> replies = new ArrayList<>(array.items());
+        List<Queued> sent = queue.stream()
+                .filter(queued -> !(queued.command() instanceof Command.Local))
+                .toList();
+        for (int i = 0; i < Math.min(sent.size(), replies.size()); i++) {
+            if (sent.get(i).revokes() && !(replies.get(i) instanceof Reply.Failure)) {
+                replies.set(i, unsafe);
+            }
+        }
+        return new Reply.Array(replies);
     }
 
     /** The group's part of the transaction, as logs show it. */

@@ -354,7 +354,12 @@ public final class Transactions implements Session.TransactionControl, Routing.T
         // replies.
         long heapBytes = bytes + queued.memory() + watchedKeys.memory();
         if (queued.hasWrites()) {
-            writes.send(transaction, queued, bytes, heapBytes, sink);
+            writes.send(
+                    transaction,
+                    queued,
+                    bytes,
+                    heapBytes,
+                    queued.changesRights() ? writes.confirming(sink, queued::withUnconfirmed) : sink);
         } else {
             // Watched versions must be compared with the newest state, as they would be in a log entry.
             reads.accept(asQuery, transaction, queued, heapBytes, route, !watchedKeys.watches.isEmpty(), sink);

@@ -4,11 +4,11 @@ package io.meridian.router.session;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.TokenCheck;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.placement.Layout;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientState;
@@ -26,11 +26,14 @@ import io.meridian.router.propose.ProposalBuffer;
 import io.meridian.router.propose.ProposalBuffers;
 import io.meridian.router.pubsub.PubSub;
 import io.meridian.router.route.AppliedWait;
+import io.meridian.router.route.FailoverSafety;
 import io.meridian.router.route.GroupRoute;
+import io.meridian.router.route.InternalReader;
 import io.meridian.router.route.Routing;
 import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +59,11 @@ public final class Writes implements BatchClient {
     private final PipelineOrder order;
     private final TrackedKeys tracking;
     private final SessionWaits waits;
+    private final InternalReader reader;
     private final ObjLongConsumer<GroupRoute> onAcknowledged;
+    // The entry of the last acknowledged write. The session's minimum index may be higher, or forged.
+    private long writtenIncarnation;
+    private long writtenIndex;
 
     /** The last argument receives the group and the index of each acknowledged write. */
     public Writes(
@@ -81,6 +88,7 @@ public final class Writes implements BatchClient {
         this.order = order;
         this.buffers = groups.proposalBuffers();
         this.timeBudgets = groups.longReads().budgets();
+        this.reader = groups.reader();
         this.pubSub = pubSub;
     }
 
@@ -97,20 +105,43 @@ public final class Writes implements BatchClient {
         if (!hasCapacity(write.spec())) {
             return false;
         }
-        var _ = routing.current().parse(write.parser(), args);
+        Command.Action action = routing.current().parse(write.parser(), args);
         context.checkSizes(write.spec(), args);
         ReplySink wrapped = pubSub.beforeWrite(write.spec(), login.databaseId(), args, sink);
-        if (changesRights(write)) {
-            wrapped = suspending(wrapped);
+        if (action instanceof Command.Revocation) {
+            wrapped = confirming(suspending(wrapped), (_, unsafe) -> unsafe);
         }
         wrote(proposalBuffer()
                 .write(this, wrapped, login.databaseId(), clientState.selected(), write.spec(), args, true));
         return true;
     }
 
-    /** Whether this command may change users' permissions. */
-    static boolean changesRights(Command command) {
-        return command instanceof Command.Write && command.spec().has(Flag.NEEDS_CONFIGURED_USERS);
+    /**
+     * Holds the reply to the revocation that is about to be sent, until its entry would survive a failover. The
+     * pipeline must be suspended.
+     *
+     * @param unconfirmed builds the reply if that is not confirmed in time, from the group's reply and the error
+     */
+    ReplySink confirming(ReplySink sink, BiFunction<Reply, Reply.Failure, Reply> unconfirmed) {
+        GroupRoute route = routing.current();
+        long epoch = route.epoch();
+        return reply -> {
+            if (reply instanceof Reply.Failure || reply.equals(Reply.NIL_ARRAY)) {
+                sink.reply(reply);
+                return;
+            }
+            Layout.Fence entry = new Layout.Fence(route.name(), writtenIncarnation, writtenIndex, epoch);
+            long waitMillis = waits.effectiveTimeoutMillis(
+                    Math.min(FailoverSafety.WAIT_MAX.toMillis(), context.requestTimeoutMillis()));
+            order.deferred();
+            new RevocationWait(loop, waits, new FailoverSafety(reader, entry), unsafe -> {
+                        order.deferredEnded();
+                        sink.reply(unsafe.map(error -> unconfirmed.apply(reply, error))
+                                .orElse(reply));
+                        backpressure.releaseIfAllAnswered();
+                    })
+                    .start(order.isClosed() ? 0 : waitMillis);
+        };
     }
 
     /** Suspends the pipeline until this node has applied the write's changes to the users. */
@@ -243,6 +274,8 @@ public final class Writes implements BatchClient {
     @Override
     public void acknowledged(GroupRoute from, String node, long incarnation, long index, boolean isRead) {
         if (!isRead) {
+            writtenIncarnation = incarnation;
+            writtenIndex = index;
             consistency.wrote(from, node);
             onAcknowledged.accept(from, index);
         }

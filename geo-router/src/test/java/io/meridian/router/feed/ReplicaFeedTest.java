@@ -273,7 +273,10 @@ final class ReplicaFeedTest {
         assertThat(remote.viewOf(shop + 1)).isEmpty();
 
         replica("near").lead(true);
-        admin.send("ACL DELUSER ada");
+        // The first connection is still waiting for the other region.
+        Client second = new Client(near);
+        second.send("AUTH " + CreatedDatabases.token(shop, 0));
+        second.send("ACL DELUSER ada");
         replica("near").follow("far");
         time.pass(2 * LATENCY_MILLIS);
         assertThat(ada.received).containsExactly(Reply.OK.toString(), "killed");

@@ -4,8 +4,10 @@ package io.meridian.router.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
+import io.meridian.metadata.Topology;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.RemoteLeaderFixture;
+import io.meridian.router.testing.Topologies;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,12 @@ class LocalVisibilityTest extends RemoteLeaderFixture {
         replica.hold();
         apply(6);
         replica.follow("home");
+    }
+
+    /** With another region, a change of permissions would also wait for that. */
+    @Override
+    public Topology topology() {
+        return Topologies.of("us here home");
     }
 
     private void set(long index) {

@@ -33,6 +33,7 @@ public final class KeyEndpoints {
     private static Response rotate(QueueCall call) {
         Optional<String> retired = Json.text(Json.parseObject(call.request().body()), "retire");
         var _ = keysOf(call);
+        call.noteProgress("to repeat a rotation safely, name the former current key in 'retire'");
         return responseOf(call.run(new RotateSigningKeys(RandomKeys.next(), retired)));
     }
 

@@ -26,7 +26,6 @@ import io.meridian.engine.acl.Selector;
 import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
-import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Denial;
@@ -163,7 +162,7 @@ public final class AclCommands {
             if (!scramKeys.isEmpty()) {
                 args.requireLevel(FeatureLevels.LEVEL_3);
             }
-            return (Mutation) (keys, at) -> {
+            return (Command.Revocation) (keys, at) -> {
                 AclUser before = keys.users().find(name, configured).orElseGet(() -> AclUser.NEW.createdAt(at.index()));
                 keys.usersToChange().put(name, before.with(rules).withScramKeys(scramKeys), configured);
                 return Reply.OK;
@@ -171,7 +170,7 @@ public final class AclCommands {
         }
     }
 
-    private static Mutation delete(Args args) {
+    private static Command.Revocation delete(Args args) {
         List<Bytes> names = args.bytesFrom(2);
         if (names.contains(AclUsers.DEFAULT)) {
             throw new CommandException(NOT_DEFAULT);

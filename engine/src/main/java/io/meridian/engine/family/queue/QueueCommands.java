@@ -82,7 +82,8 @@ public final class QueueCommands {
     private static Command.Mutation write(Args args) {
         QueueOperation<?> operation = decoded(() -> QueueOperations.decode(args.textAt(2), args.bytesAt(3)));
         QueueLimits limits = decoded(() -> LIMITS.decode(args.bytesAt(4)));
-        return (keys, _) -> apply(operation, keys, limits);
+        Command.Mutation write = (keys, _) -> apply(operation, keys, limits);
+        return operation instanceof QueueOperation.Revocation ? (Command.Revocation) write::on : write;
     }
 
     private static <R> Reply apply(QueueOperation<R> operation, Keyspace keys, QueueLimits limits) {

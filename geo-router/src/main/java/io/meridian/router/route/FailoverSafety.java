@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.route;
+
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.Topology;
+import io.meridian.rpc.Broadcast;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Finds out whether a committed log entry would survive the loss of any one region. A failover continues from the
+ * newest log among the replicas that respond, so the entry is safe from the loss of its voters' region once half of
+ * another region's replicas have it on disk. Thread-safe.
+ */
+public final class FailoverSafety {
+    /** How long a revocation waits for other regions, unless its request times out sooner. */
+    public static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
+    /** The risk to an entry whose group has been failed over or removed. */
+    public static final String OVERTAKEN = "a failover or a move may have undone the change: repeat the request";
+
+    /** No event signals that a node is back, or has synced its log. */
+    public static final long RETRY_MILLIS = 50;
+
+    private final InternalReader reader;
+    private final Layout.Fence entry;
+    private final Set<String> holders = ConcurrentHashMap.newKeySet();
+
+    public FailoverSafety(InternalReader reader, Layout.Fence entry) {
+        this.reader = reader;
+        this.entry = entry;
+    }
+
+    /** Why the entry may still be lost, as a message for its client; empty if it is known to be safe. */
+    public Optional<String> risk() {
+        Topology topology = reader.topology();
+        Optional<Group> group = groupIn(topology);
+        if (group.isEmpty()) {
+            return Optional.of(OVERTAKEN);
+        }
+        return fatalLoss(topology, group.get(), holders)
+                .map(region -> "the change is in effect, but not yet safe from the loss of region " + region
+                        + ", because too few replicas of group " + entry.group()
+                        + " in other regions have it: repeat the request to confirm it");
+    }
+
+    /** Whether further answers cannot change the {@link #risk}. */
+    public boolean isDecided() {
+        return risk().map(OVERTAKEN::equals).orElse(true);
+    }
+
+    private Optional<Group> groupIn(Topology topology) {
+        return topology.findGroup(GroupId.parse(entry.group()))
+                .filter(now -> now.lineage().getEpoch().getNumber() == entry.epoch());
+    }
+
+    /**
+     * Asks the replicas that have not confirmed the entry. Completes, on any thread, once it is safe, or all have
+     * answered or are known to be down. A silent node may delay that beyond the timeout.
+     */
+    public CompletableFuture<?> ask(Duration timeout) {
+        return ask(timeout, this::isDecided);
+    }
+
+    private CompletableFuture<?> ask(Duration timeout, BooleanSupplier isEnough) {
+        List<String> asked = groupIn(reader.topology()).stream()
+                .flatMap(group -> group.nodes().stream())
+                .map(NodeId::name)
+                .filter(node -> !holders.contains(node))
+                .toList();
+        return Broadcast.send(
+                        asked,
+                        node -> reader.hasOnDisk(node, entry, timeout)
+                                .thenApply(has -> has && holders.add(node) && isEnough.getAsBoolean()))
+                .until(Boolean::booleanValue);
+    }
+
+    /** Blocks until all reachable replicas have the entry, or until the timeout. */
+    public void awaitReachable(Duration timeout) throws InterruptedException {
+        join(ask(timeout, () -> false), timeout);
+    }
+
+    /** Blocks until the entry is safe, or until the timeout, and returns the remaining {@link #risk}. */
+    public Optional<String> await(Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        for (boolean isRetry = false; !isDecided() && deadlineNanos - System.nanoTime() > 0; isRetry = true) {
+            if (isRetry) {
+                Thread.sleep(RETRY_MILLIS);
+            }
+            Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
+            join(ask(left), left);
+        }
+        return risk();
+    }
+
+    private static void join(CompletableFuture<?> round, Duration timeout) throws InterruptedException {
+        CountDownLatch ended = new CountDownLatch(1);
+        var _ = round.thenRun(ended::countDown);
+        var _ = ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * The region whose loss a committed entry may not survive, if only these nodes have it. Empty for a group in a
+     * single region, which cannot be failed over.
+     */
+    public static Optional<RegionId> fatalLoss(Topology topology, Group group, Set<String> holders) {
+        Map<RegionId, List<NodeId>> replicas = group.nodes().stream()
+                .collect(Collectors.groupingBy(
+                        node -> topology.regionOf(node.name()).orElseThrow(), TreeMap::new, Collectors.toList()));
+        if (replicas.size() == 1) {
+            return Optional.empty();
+        }
+        Set<RegionId> covered = new HashSet<>();
+        replicas.forEach((region, nodes) -> {
+            // Half of them intersect every majority.
+            if (2 * nodes.stream().filter(node -> holders.contains(node.name())).count() >= nodes.size()) {
+                covered.add(region);
+            }
+        });
+        // During a change, the log may still name the voters of another region.
+        Predicate<RegionId> needsFailover = region -> topology.isChanging()
+                || 2
+                                * replicas.getOrDefault(region, List.of()).stream()
+                                        .filter(group::isVoter)
+                                        .count()
+                        >= group.voters().size();
+        return replicas.keySet().stream()
+                .filter(needsFailover)
+                .filter(lost -> covered.stream().allMatch(lost::equals))
+                .findFirst();
+    }
+}

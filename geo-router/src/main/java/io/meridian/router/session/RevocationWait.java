@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.session;
+
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.router.common.Loop;
+import io.meridian.router.common.SessionWaits;
+import io.meridian.router.route.FailoverSafety;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the reply to a revocation until a failover could no longer undo it. Confined to the event loop. */
+final class RevocationWait implements SessionWaits.Wait {
+    private final Loop loop;
+    private final SessionWaits waits;
+    private final FailoverSafety safety;
+    private final Consumer<Optional<Reply.Failure>> then;
+    private @Nullable Future<?> timer;
+    private boolean isDone;
+
+    /** @param then runs once, also if the client disconnects, with the error for a revocation that is not yet safe */
+    RevocationWait(Loop loop, SessionWaits waits, FailoverSafety safety, Consumer<Optional<Reply.Failure>> then) {
+        this.loop = loop;
+        this.waits = waits;
+        this.safety = safety;
+        this.then = then;
+    }
+
+    /** @param timeoutMillis 0 to decide without asking any replica */
+    void start(long timeoutMillis) {
+        if (timeoutMillis == 0 || safety.isDecided()) {
+            finish();
+            return;
+        }
+        waits.add(this);
+        timer = loop.scheduleCancellable(this::finish, timeoutMillis);
+        ask(Duration.ofMillis(timeoutMillis));
+    }
+
+    private void ask(Duration timeout) {
+        if (isDone) {
+            return;
+        }
+        var _ = safety.ask(timeout)
+                .thenRun(() -> loop.run(() -> {
+                    if (safety.isDecided()) {
+                        finish();
+                    } else {
+                        loop.schedule(() -> ask(timeout), FailoverSafety.RETRY_MILLIS);
+                    }
+                }));
+    }
+
+    private void finish() {
+        if (isDone) {
+            return;
+        }
+        isDone = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        waits.remove(this);
+        then.accept(safety.risk().map(FailureKind.UNKNOWN::failure));
+    }
+
+    @Override
+    public void cancel() {
+        finish();
+    }
+
+    @Override
+    public void abort() {
+        finish();
+    }
+}
