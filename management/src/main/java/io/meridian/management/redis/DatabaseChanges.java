@@ -4,6 +4,7 @@ package io.meridian.management.redis;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.placement.Locations;
 import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.Timeline;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.management.account.Directory;
 import io.meridian.management.api.ApiCall;
@@ -17,6 +18,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.PlacementRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -102,7 +104,9 @@ public final class DatabaseChanges {
     /** @param check runs in the transaction, and may throw to refuse */
     DatabaseRecord update(ApiCall call, String id, Consumer<DatabaseEdit> changes, Consumer<RecordBatch> check) {
         AtomicReference<Consumer<RecordBatch>> rest = new AtomicReference<>(_ -> {});
-        return databases.update(
+        AtomicBoolean mayRevoke = new AtomicBoolean();
+        Timeline seen = directory.store().timeline();
+        DatabaseRecord updated = databases.update(
                 lookup.requireManaged(call, id).getUuid(),
                 before -> {
                     requireOwner(call, before);
@@ -113,11 +117,16 @@ public final class DatabaseChanges {
                             call.principal(),
                             options);
                     changes.accept(edit);
+                    mayRevoke.set(edit.mayRevoke());
                     DatabaseRecord after = edit.result(locations);
                     rest.set(check.andThen(batch -> completeUpdate(call, batch, before, after, edit.summary())));
                     return after;
                 },
                 batch -> rest.get().accept(batch));
+        if (mayRevoke.get()) {
+            directory.store().confirm(seen);
+        }
+        return updated;
     }
 
     private void completeUpdate(

@@ -33,6 +33,7 @@ final class DatabaseEdit {
     private final Principal caller;
     private final DatabaseOptions options;
     private final Set<String> changed = new LinkedHashSet<>();
+    private boolean mayRevoke;
 
     /**
      * Starts from a record.
@@ -68,6 +69,11 @@ final class DatabaseEdit {
             record.setRelocation(DatabaseRecord.Relocation.NEW_HOME);
         }
         return locations.withReadRegions(draft(), placement.getReadRegionsList());
+    }
+
+    /** Whether a setting was given that decides who has access, even with its current value. */
+    boolean mayRevoke() {
+        return mayRevoke;
     }
 
     /** What was set, for the audit log. */
@@ -242,6 +248,7 @@ final class DatabaseEdit {
                     .addAllAllowedIps(ApiErrors.validated(() -> AddressList.parse(entries))
                             .entries());
             changed.add("allow-list of " + entries.size());
+            mayRevoke = true;
         }
         return this;
     }
@@ -253,6 +260,7 @@ final class DatabaseEdit {
             }
             record.setRequiresSignature(isRequired);
             changed.add("requires signature " + isRequired);
+            mayRevoke = true;
         }
         return this;
     }
@@ -282,6 +290,7 @@ final class DatabaseEdit {
         if (owner != null) {
             record.setOwner(owner);
             changed.add("owner " + owner);
+            mayRevoke = true;
         }
         return this;
     }

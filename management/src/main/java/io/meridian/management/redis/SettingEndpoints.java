@@ -137,6 +137,11 @@ public final class SettingEndpoints {
     }
 
     void moveToTeam(ApiCall call, MoveToTeam body) {
+        // The former owner no longer finds the database when it repeats the request.
+        call.revoke(() -> changeOwner(call, body));
+    }
+
+    private void changeOwner(ApiCall call, MoveToTeam body) {
         Principal caller = call.principal();
         if (!caller.role().managesMembers()) {
             throw ApiErrors.forbidden("only a team's owner and admins may move its databases");

@@ -158,6 +158,46 @@ final class RevocationIT {
         }
     }
 
+    @Test
+    void narrowingADatabasesAccessIsARevocationAndSoIsOneAtANodeWithoutAReplica() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            Tenants tenants = new Tenants(cluster);
+            DatabaseRecord.Builder draft = Tenants.draft("shop", "ap").setOwner("alice");
+            draft.getPlacementBuilder().addReadRegions("us");
+            Tenant shop = tenants.create("ap-1", draft);
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+            String team = alice.post("/v2/team", "{'team_name':'blue'}")
+                    .ok()
+                    .get("team_id")
+                    .asText();
+            String unsafe = "not yet safe from the loss of region ap";
+            try (Client elsewhere = tenants.client("eu-1", shop)) {
+                Await.until(
+                        "us confirms", () -> elsewhere.run("ACL SETUSER bob on").equals("OK"));
+                cluster.kill("us-1");
+                assertThat(elsewhere.run("ACL DELUSER bob"))
+                        .startsWith("-UNKNOWN")
+                        .contains(unsafe);
+            }
+
+            cluster.kill("eu-1");
+            String path = "/v2/redis/database/" + shop.uuid();
+            alice.send("PATCH", path, "{'eviction':true}").ok();
+            List<Supplier<Answer>> changes = List.of(
+                    () -> alice.send("PATCH", path, "{'allowed_ips':['127.0.0.1']}"),
+                    () -> alice.send("PATCH", path, "{'requires_signature':true}"),
+                    () -> alice.post(
+                            "/v2/redis/move-to-team",
+                            "{'database_id':'" + shop.uuid() + "','team_id':'" + team + "'}"));
+            for (Supplier<Answer> change : changes) {
+                change.get().fails(504, unsafe);
+                change.get().fails(504, unsafe);
+            }
+            cluster.start("eu-1");
+            assertThat(settled(changes.getLast()).status()).isIn(200, 404);
+        }
+    }
+
     private static Tenant createForAlice(Tenants tenants, String label) {
         DatabaseRecord.Builder draft = Tenants.draft(label, "ap").setOwner("alice");
         draft.getPlacementBuilder().addReadRegions("eu").addReadRegions("us");
