@@ -26,6 +26,7 @@ import io.meridian.router.session.PartitionReads;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
 import io.meridian.router.session.SessionParts;
+import io.meridian.router.session.SignatureClaims;
 import io.meridian.router.session.Transactions;
 import io.meridian.router.session.WakeWait;
 import io.meridian.router.session.Writes;
@@ -64,6 +65,7 @@ final class Dispatcher {
     private final BlockingCommands blocked;
     private final LocalCommands localCommands;
     private final Transactions transactions;
+    private final SignatureClaims signatures;
     // Whether the last offered command was postponed by CLIENT PAUSE, a quota, a move or a sleeping database.
     private boolean isPostponed;
     // Whether CLIENT PAUSE holds the last offered command. As in Redis, the client then counts as blocked.
@@ -107,6 +109,11 @@ final class Dispatcher {
         this.blocked = runners.blocked();
         this.localCommands = runners.localCommands();
         this.transactions = runners.transactions();
+        this.signatures = new SignatureClaims(parts, order, writes, transactions);
+    }
+
+    SignatureClaims signatures() {
+        return signatures;
     }
 
     /** See {@link RouterSession#execute}. */
@@ -158,6 +165,9 @@ final class Dispatcher {
                     routing.isPlain() ? Routing.Decision.ONE : routing.decide(command, args, transactions);
             if (decision == Routing.Decision.HELD || decision == Routing.Decision.LATER) {
                 return decision == Routing.Decision.HELD ? postpone() : backpressure.apply();
+            }
+            if (signatures.mustWait(command, decision)) {
+                return backpressure.apply();
             }
             if (wake.mustWait(command)) {
                 return postpone();

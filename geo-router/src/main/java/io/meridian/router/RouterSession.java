@@ -333,11 +333,13 @@ public final class RouterSession implements Session {
         consistency.beginRequest();
         waits.beginRequest();
         login.signed(Provenance.NONE);
+        dispatcher.signatures().begin(null);
     }
 
-    /** Marks the writes of the current HTTP request as authorized by a signature with this creation time. */
-    public void signed(long createdSeconds) {
+    /** Marks the writes of the current HTTP request as authorized by a signature that this command has recorded. */
+    public void signed(long createdSeconds, Args claimLine) {
         login.signed(createdSeconds);
+        dispatcher.signatures().begin(claimLine);
     }
 
     /**

@@ -212,14 +212,14 @@ final class CommandExchange implements Exchange {
             return;
         }
         state = State.CLAIMING;
-        boolean isAccepted = session.executeInternal(line, reply -> connection.run(() -> onClaimed(reply)));
+        boolean isAccepted = session.executeInternal(line, reply -> connection.run(() -> onClaimed(line, reply)));
         if (!isAccepted) {
             state = State.UNCLAIMED;
         }
         connection.wire().setBlocked(session.isDelayed());
     }
 
-    private void onClaimed(Reply reply) {
+    private void onClaimed(Args line, Reply reply) {
         try {
             long createdSeconds;
             if (nonce != null) {
@@ -236,7 +236,7 @@ final class CommandExchange implements Exchange {
             if (connection.isClosed()) {
                 return;
             }
-            session.signed(createdSeconds);
+            session.signed(createdSeconds, line);
             begin();
         } catch (RestException refused) {
             refuse(refused);

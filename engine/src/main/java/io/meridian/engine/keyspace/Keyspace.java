@@ -160,6 +160,9 @@ public interface Keyspace extends KeyspaceView {
     /** The signatures of the database's recent signed requests, for a replicated change. */
     NonceTable noncesToChange();
 
+    /** The same in any group that serves some of the database's keys. */
+    NonceTable noncesOfPartToChange();
+
     /** The steps that move the database's keys into or out of this group. */
     MoveSteps moveSteps();
 

@@ -10,6 +10,7 @@ import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.value.StringValue;
@@ -301,6 +302,12 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     public NonceTable noncesToChange() {
         requireMain();
         return keys.auxiliary().noncesToChange(database);
+    }
+
+    @Override
+    public NonceTable noncesOfPartToChange() {
+        KeyOwnership partial = partialOwnership();
+        return partial != null && partial.servesAny() ? keys.auxiliary().noncesToChange(database) : noncesToChange();
     }
 
     @Override

@@ -2,10 +2,12 @@
 package io.meridian.router.acl;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.acl.SignatureCommands;
+import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.RouterErrors;
@@ -52,15 +54,25 @@ public final class NonceSweeps {
         long now = context.nanos();
         dueNanos.forEach((database, due) -> {
             if (now - due >= 0 && dueNanos.remove(database, due)) {
-                catalog.find(database)
-                        .flatMap(known -> routeTable.find(layouts.now(known).main()))
-                        .ifPresent(route -> sweep(database, route));
+                catalog.find(database).ifPresent(known -> sweep(database, layouts.now(known)));
             }
         });
     }
 
-    private void sweep(int database, GroupRoute route) {
+    private void sweep(int database, Layout layout) {
         Args line = SignatureCommands.expireLine(context.host().epochMicros() / 1_000_000);
+        for (String group : layout.groups()) {
+            routeTable.find(group).ifPresent(route -> {
+                if (group.equals(layout.main())) {
+                    sweep(database, route, line);
+                } else if (route.view().featureLevel() >= FeatureLevels.LEVEL_4) {
+                    sweep(database, route, SignatureCommands.forPart(line));
+                }
+            });
+        }
+    }
+
+    private void sweep(int database, GroupRoute route, Args line) {
         CommandBatch batch = new CommandBatch(context.nextOrigin(), 1);
         batch.write(database, 0, context.commands().require(line).spec(), line);
         new Sweep(route, database).send(peers, batch, 1);

@@ -166,6 +166,45 @@ final class PartitionedAccessIT {
         }
     }
 
+    @Test
+    void aSignedWriteRunsOnceInAGroupThatBothSidesReach() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterPlan.threeRegions(1).with(Tenants.TOKEN_KEY), folder);
+                Operator operator = new Operator(cluster)) {
+            operator.runUntilDone("ap-1", "place-prefix?name=default&prefix=eu:&to=eu");
+            SigningKey key;
+            try (Client client = cluster.client("us-1")) {
+                String keyId = "default/default";
+                key = new SigningKey(keyId, client.field("ACL SIGNINGKEY default " + LocalCluster.token("us"), keyId));
+                assertThat(client.pipeline(List.of("SET k v", "SET eu:k v", "WAITAOF 1 2 30000")))
+                        .endsWith("[1, 2]");
+            }
+            // Region eu must not pass the news of the failover on to us.
+            cluster.cut("ap", "us");
+            cluster.cut("ap", "eu");
+            operator.runUntilDone("ap-1", "fail-over?from=us&to=ap&run=1&accept-loss");
+            Await.until(
+                    "the new home accepts signatures",
+                    () -> send(cluster, "ap-1", signed(key, "/get/k", 8)).endsWith("{\"result\":\"v\"}"));
+            String captured = signed(key, "/incr/eu:n", 8);
+            assertThat(send(cluster, "us-1", captured)).endsWith("{\"result\":1}");
+
+            cluster.kill("us-1", "eu-1");
+            cluster.endCuts();
+            cluster.start("eu-1");
+            Await.until(
+                    "the new home reaches eu",
+                    () -> rest(cluster, "ap-1", LocalCluster.token("us"))
+                                    .get("/set/eu:k/w")
+                                    .status()
+                            == 200);
+
+            assertThat(send(cluster, "ap-1", captured)).contains("has been used before");
+            assertThat(send(cluster, "ap-1", signed(key, "/incr/eu:n", 8))).endsWith("{\"result\":2}");
+            assertThat(send(cluster, "ap-1", signed(key, "/del/k/eu:k", 8))).endsWith("{\"result\":2}");
+        }
+    }
+
     /** A whole request that is valid at every node. */
     private static String signed(SigningKey key, String path, int aheadSeconds) {
         String input = "(\"@method\" \"@authority\" \"@path\" \"@query\");created=%d;nonce=\"%s\";keyid=\"%s\""

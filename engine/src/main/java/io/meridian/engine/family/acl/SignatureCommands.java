@@ -2,6 +2,7 @@
 package io.meridian.engine.family.acl;
 
 import static io.meridian.engine.FeatureLevels.LEVEL_3;
+import static io.meridian.engine.FeatureLevels.LEVEL_4;
 import static io.meridian.engine.command.Family.MERIDIAN;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.FROM_NODES;
@@ -25,13 +26,17 @@ import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.NonceTable.Verdict;
+import io.meridian.engine.keyspace.Keyspace;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The commands behind signed REST requests: one hands out a user's key, and one prevents replays. */
 public final class SignatureCommands {
     private static final String SINCE = "0.3.0";
+    private static final String PART = "PART";
     private static final Flag[] SECRET = {NOSCRIPT, LOADING, STALE, SECRETS};
     private static final Flag[] INTERNAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, STALE, PASSES_WRITE_PAUSE};
 
@@ -59,6 +64,13 @@ public final class SignatureCommands {
         return Args.of("MERIDIAN", "NONCE", Long.toString(nowSeconds));
     }
 
+    /** The same claim or expiry for a group of a split database other than its main one. Needs feature level 4. */
+    public static Args forPart(Args line) {
+        List<Bytes> words = new ArrayList<>(line.bytesFrom(0));
+        words.add(Bytes.of(PART));
+        return Args.of(words);
+    }
+
     /** The verdict in the reply to a claim; empty if the reply is an error. */
     public static Optional<Verdict> verdictIn(Reply reply) {
         return Arrays.stream(Verdict.values())
@@ -66,23 +78,29 @@ public final class SignatureCommands {
                 .findFirst();
     }
 
-    /** MERIDIAN NONCE now [created fingerprint] */
+    /** MERIDIAN NONCE now [created fingerprint] [PART] */
     private static Mutation nonce(Args args) {
         long nowSeconds = args.longAt(2);
-        if (args.count() == 3) {
+        // Without PART, a former main group must refuse a node that has missed the move.
+        boolean isPart = args.isWord(args.count() - 1, PART);
+        if (isPart) {
+            args.requireLevel(LEVEL_4);
+        }
+        Function<Keyspace, NonceTable> table = isPart ? Keyspace::noncesOfPartToChange : Keyspace::noncesToChange;
+        int count = args.count() - (isPart ? 1 : 0);
+        if (count == 3) {
             return (keys, _) -> {
-                keys.noncesToChange().expire(nowSeconds);
+                table.apply(keys).expire(nowSeconds);
                 return Reply.OK;
             };
         }
-        if (args.count() != 5) {
+        if (count != 5) {
             throw new CommandException(Errors.wrongArity("MERIDIAN|NONCE"));
         }
         long createdSeconds = args.longAt(3);
         long fingerprint = args.longAt(4);
-        return (keys, _) -> Reply.Bulk.of(keys.noncesToChange()
-                .claim(createdSeconds, fingerprint, nowSeconds)
-                .name());
+        return (keys, _) -> Reply.Bulk.of(
+                table.apply(keys).claim(createdSeconds, fingerprint, nowSeconds).name());
     }
 
     private static Exchange signingKey(Args args) {
