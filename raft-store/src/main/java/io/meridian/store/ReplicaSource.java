@@ -214,7 +214,10 @@ public final class ReplicaSource implements Source {
             }
             pause();
         }
-        throw new IOException("the replica on this node cannot save a snapshot: see the node's log");
+        // The last snapshot and the log after it have everything too, such as the keys of a damaged sleep file.
+        if (folder.newestSnapshot() == 0) {
+            throw new IOException("the replica on this node cannot save a snapshot: see the node's log");
+        }
     }
 
     private void pause() throws IOException, InterruptedException {

@@ -87,9 +87,7 @@ final class BackupListing implements Operation {
         } else if (reach.isBeforeGap()) {
             problems.add("a gap follows");
         }
-        if (!reach.backup().lostSegments().isEmpty()) {
-            problems.add(reach.backup().lostSegments().summarize());
-        }
+        problems.addAll(reach.backup().omissions());
         return problems.isEmpty() ? Table.NONE : String.join("; ", problems);
     }
 

@@ -68,9 +68,7 @@ final class BackupOperation implements Operation {
                         Outcome.inProgress("group " + group + ": " + step).withProgress(done, total));
                 try {
                     Backup made = groups.apply(replica).backUp(replica.source(), headway);
-                    String problem = made.lostSegments().isEmpty()
-                            ? Table.NONE
-                            : made.lostSegments().summarize();
+                    String problem = made.omissions().isEmpty() ? Table.NONE : String.join("; ", made.omissions());
                     table.add(group, made.id(), made.position().index(), made.bytes(), made.digest(), problem);
                 } catch (IOException failed) {
                     table.add(group, Table.NONE, Table.NONE, Table.NONE, Table.NONE, FileErrors.text(failed));

@@ -2,6 +2,7 @@
 package io.meridian.control.backup;
 
 import io.meridian.control.common.ControlConfig;
+import io.meridian.control.operation.Table;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.placement.KeyOwnership;
@@ -18,7 +19,6 @@ import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.Target;
 import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.StoreException;
-import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -205,14 +205,14 @@ final class CheckedRecovery {
                 var _ = moved.requireComplete(database, group);
             }
         }
-        if (!intact.lost().isEmpty()) {
+        if (!intact.row().problem().equals(Table.NONE)) {
             throw new UnusableException("backup " + intact.row().backup() + " can be restored, but "
-                    + intact.lost().describe());
+                    + intact.row().problem());
         }
         return intact.row();
     }
 
-    private record Intact(GroupRows.Row row, LostSegments lost, List<MovedDatabases.Subject> movedManaged) {}
+    private record Intact(GroupRows.Row row, List<MovedDatabases.Subject> movedManaged) {}
 
     private Intact requireIntact(String group) throws IOException {
         try (Recovery.Recovered recovered = recover(group)) {
@@ -225,10 +225,7 @@ final class CheckedRecovery {
             if (wasMetadataGroup(group)) {
                 SavedCatalog.of(recovered.state()).requireBackups(this::chosenFor);
             }
-            return new Intact(
-                    GroupRows.Row.of(recovered),
-                    recovered.segments().lost(recovered.state()),
-                    movedIn(ManagedContents.of(recovered.state())));
+            return new Intact(GroupRows.Row.of(recovered), movedIn(ManagedContents.of(recovered.state())));
         }
     }
 

@@ -30,6 +30,7 @@ final class GroupRows {
             if (!lost.isEmpty()) {
                 problems.add(lost.describe());
             }
+            recovered.sleepers().describeLost(recovered.state()).ifPresent(problems::add);
             return new Row(
                     recovered.backup().id(),
                     recovered.index(),

@@ -250,7 +250,8 @@ final class RegionRestore {
         GroupRows.Row row = GroupRows.Row.of(recovered);
         prepare(group, recovered);
         recovered.sleepers().sleepAgain(recovered.state());
-        RestoredReplica.Written written = replicaOf(group).write(recovered.state(), recovered.sleepers());
+        RestoredReplica.Written written =
+                replicaOf(group).write(recovered.state(), recovered.sleepers(), recovered.sleepers()::isLost);
         recovered.segments().writeTo(written.segments(), recovered.state(), recovery.progressOf(group));
         if (!isListed(group)) {
             unlisted.describe(

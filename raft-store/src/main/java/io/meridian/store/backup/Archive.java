@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Archive {
     // By term: the last topology version containing an epoch in which a segment or a backup ended in that term.
     private final Map<Long, Long> versions = new HashMap<>();
+    private final List<ArchiveSegment> ends;
     // By term, newest first; each list is also newest first.
     private final NavigableMap<Long, List<Run>> runs = new TreeMap<>(Comparator.<Long>comparingLong(this::versionOf)
             .thenComparing(Comparator.naturalOrder())
@@ -57,13 +58,16 @@ final class Archive {
     /** The entries of a run after one index and up to another. */
     private record Span(Run run, long afterIndex, long lastIndex) {}
 
-    Archive(List<ArchiveSegment> segments, List<Backup> backups, List<EpochMarker> notes) {
+    /** @param ends the segments that were marked as the last ones, whether or not they still exist */
+    Archive(List<ArchiveSegment> segments, List<ArchiveSegment> ends, List<Backup> backups, List<EpochMarker> notes) {
+        this.ends = List.copyOf(ends);
         Map<Long, Long> byEpoch = new HashMap<>();
         notes.forEach(record -> byEpoch.merge(record.epoch(), record.version(), Math::max));
         // An epoch's number is the first topology version that contains it.
         LongUnaryOperator lastVersion = epoch -> byEpoch.getOrDefault(epoch, epoch);
-        segments.forEach(
-                segment -> versions.merge(segment.last().term(), lastVersion.applyAsLong(segment.epoch()), Math::max));
+        Stream.concat(segments.stream(), ends.stream())
+                .forEach(segment ->
+                        versions.merge(segment.last().term(), lastVersion.applyAsLong(segment.epoch()), Math::max));
         backups.forEach(
                 backup -> versions.merge(backup.position().term(), lastVersion.applyAsLong(backup.epoch()), Math::max));
         List<ArchiveSegment> sorted = new ArrayList<>(segments);
@@ -113,7 +117,16 @@ final class Archive {
 
     /** Whether the archive has entries of a newer history than the one that ends here, or of this one after a gap. */
     boolean hasNewerThan(Position end) {
-        return newestFirst().anyMatch(run -> isNewer(run.last, end));
+        return newestFirst().anyMatch(run -> isNewer(run.last, end))
+                || lostEndAfter(end).isPresent();
+    }
+
+    /** A segment beyond a position that was archived, but is gone together with all later ones. */
+    Optional<ArchiveSegment> lostEndAfter(Position position) {
+        return ends.stream()
+                .filter(end ->
+                        isNewer(end.last(), position) && newestFirst().allMatch(run -> isNewer(end.last(), run.last)))
+                .findFirst();
     }
 
     /** Whether one position is in the history of another, and the archive has all entries between them. */

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
  * @param lastMillis the agreed wall clock time of its last entry; 0 if it has only Raft's internal entries
  */
 record ArchiveSegment(long incarnation, long epoch, Position after, Position last, long lastMillis) {
-    /** Also matches the leftovers of an interrupted write, which have an extra suffix. */
+    /** Also matches the {@linkplain #markerName marker}, and the leftovers of an interrupted write, which have an extra suffix. */
     static final Pattern NAME =
-            Pattern.compile("([0-9a-f]{16})/log/(\\d{1,18})" + "-(\\d{1,18})".repeat(5) + "(\\..*)?");
+            Pattern.compile("([0-9a-f]{16})/(?:log|end)/(\\d{1,18})" + "-(\\d{1,18})".repeat(5) + "(\\..*)?");
 
     /** Parses a name that matched {@link #NAME}. */
     static ArchiveSegment of(Matcher name) {
@@ -28,7 +28,16 @@ record ArchiveSegment(long incarnation, long epoch, Position after, Position las
     }
 
     String name() {
-        return GroupFiles.folderOf(incarnation) + "log/" + after.index() + "-" + after.term() + "-" + last.index() + "-"
+        return nameIn("log/");
+    }
+
+    /** The name of the empty file that marks this segment as a leader's last one, so that its loss is noticed. */
+    String markerName() {
+        return nameIn("end/");
+    }
+
+    private String nameIn(String folder) {
+        return GroupFiles.folderOf(incarnation) + folder + after.index() + "-" + after.term() + "-" + last.index() + "-"
                 + last.term() + "-" + lastMillis + "-" + epoch;
     }
 }

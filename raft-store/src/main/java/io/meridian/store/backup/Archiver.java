@@ -33,6 +33,7 @@ final class Archiver {
     private long archivedMillis;
     private long recordedVersion;
     private boolean wasCompacted;
+    private @Nullable ArchiveSegment marked;
 
     /** The archive's end, and the entries read beyond it. */
     private static final class Cursor {
@@ -130,9 +131,23 @@ final class Archiver {
                     at.read,
                     at.pack.lastMillis(source.aheadMillisAt(at.read.index())));
             files.put(segment.name(), at.pack.bytes());
+            files.put(segment.markerName(), Bytes.EMPTY);
             at.archived = at.read;
             at.pack = new EntryPack();
             archivedMillis = Math.max(archivedMillis, segment.lastMillis());
+            unmarkBefore(segment);
+        }
+    }
+
+    private void unmarkBefore(ArchiveSegment last) {
+        ArchiveSegment previous = marked;
+        marked = last;
+        try {
+            if (previous != null) {
+                files.delete(previous.markerName());
+            }
+        } catch (IOException failed) {
+            LOG.debug("an outdated marker stays in {} until it expires: {}", files, failed.toString());
         }
     }
 

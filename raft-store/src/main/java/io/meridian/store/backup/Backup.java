@@ -33,6 +33,7 @@ import java.util.regex.Pattern;
  * @param sleepers how many databases were asleep; their files are in a list of its own, see {@link SleeperFile}
  * @param segmentBytes the total length of its topics' segments, which are in another list; see {@link SharedSegments}
  * @param lostSegments those that its state names, but that are not in that list
+ * @param lostSleepers the ids of the sleeping databases whose files it lacks
  */
 public record Backup(
         long incarnation,
@@ -47,7 +48,8 @@ public record Backup(
         Map<Integer, String> databases,
         int sleepers,
         long segmentBytes,
-        LostSegments lostSegments) {
+        LostSegments lostSegments,
+        List<Integer> lostSleepers) {
     /** Matches any file of a backup, and captures the incarnation, the id, and the time within the id. */
     static final Pattern NAME = Pattern.compile("([0-9a-f]{16})/backups/((\\d{8}T\\d{6}Z)-[0-9a-f]{6})/.+");
 
@@ -58,6 +60,23 @@ public record Backup(
 
     public Backup {
         databases = Map.copyOf(databases);
+        lostSleepers = List.copyOf(lostSleepers);
+    }
+
+    /** What the backup lacks, for the operator. */
+    public List<String> omissions() {
+        List<String> all = new ArrayList<>();
+        if (!lostSegments.isEmpty()) {
+            all.add(lostSegments.summarize());
+        }
+        if (!lostSleepers.isEmpty()) {
+            all.add(describeLost(lostSleepers));
+        }
+        return all;
+    }
+
+    static String describeLost(List<Integer> sleepers) {
+        return "lacks the sleeping databases " + sleepers + ", whose files were damaged on every node";
     }
 
     /** The names of a backup's files. */
@@ -140,16 +159,17 @@ public record Backup(
             out.varint(database);
             out.bytes(Bytes.of(name));
         });
-        boolean hasSegments = segmentBytes > 0 || !lostSegments.isEmpty();
+        boolean hasSegments = segmentBytes > 0 || !omissions().isEmpty();
         if (sleepers > 0 || hasSegments) {
             out.varint(sleepers);
         }
         if (hasSegments) {
             out.varint(segmentBytes);
         }
-        if (!lostSegments.isEmpty()) {
+        if (!omissions().isEmpty()) {
             out.bytes(LOST_SEGMENTS.encode(lostSegments));
         }
+        lostSleepers.forEach(out::varint);
         return out.toBytes();
     }
 
@@ -179,6 +199,15 @@ public record Backup(
                 databases,
                 in.isAtEnd() ? 0 : (int) in.varint(),
                 in.isAtEnd() ? 0 : in.varint(),
-                in.isAtEnd() ? LostSegments.NONE : LOST_SEGMENTS.decode(in.bytes()));
+                in.isAtEnd() ? LostSegments.NONE : LOST_SEGMENTS.decode(in.bytes()),
+                remainingIds(in));
+    }
+
+    private static List<Integer> remainingIds(ByteReader in) {
+        List<Integer> ids = new ArrayList<>();
+        while (!in.isAtEnd()) {
+            ids.add((int) in.varint());
+        }
+        return ids;
     }
 }

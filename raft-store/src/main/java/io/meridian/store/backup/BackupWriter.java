@@ -7,6 +7,7 @@ import io.meridian.store.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class BackupWriter {
     private final AtomicReference<@Nullable String> abandonedList;
     // The list of segments, once it names pieces that a later backup could reuse.
     private @Nullable String reusableList;
+    private final List<Integer> lostSleepers = new ArrayList<>();
     private long bytes;
 
     /** @param abandonedList the list of segments that this node's last failed attempt has left, if any */
@@ -81,7 +83,8 @@ final class BackupWriter {
                     databases,
                     saved.sleepers().stubs().size(),
                     uploadedSegments.bytes(),
-                    uploadedSegments.lost());
+                    uploadedSegments.lost(),
+                    lostSleepers);
             // Shared by all backups of the incarnation, so it stays if this one fails.
             files.put(origin.get().nameFor(names.incarnation()), Bytes.EMPTY);
             // Once the manifest may exist, another node may reuse these files, so only retention may delete them.
@@ -133,6 +136,10 @@ final class BackupWriter {
         List<SleeperFile> list = new SharedSleepers(files, names.incarnation()).claim(names, sleepers);
         for (int i = 0; i < stubs.size(); i++) {
             SleeperFile file = list.get(i);
+            if (file.isLost()) {
+                lostSleepers.add(stubs.get(i).database());
+                continue;
+            }
             if (!file.uploader().equals(names.id())) {
                 bytes += file.bytes();
                 continue;

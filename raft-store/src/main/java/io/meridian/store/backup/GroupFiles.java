@@ -26,6 +26,7 @@ import java.util.zip.CRC32C;
  *                          /sleeping/file-n            the files of sleeping databases, shared; see SleeperFile
  *                          /segments/upload-n          the pieces of segments, shared; see SharedSegments
  *                          /log/segment                the archive; see {@code ArchiveSegment}
+ *                          /end/marker                 where the archive ends; see {@code ArchiveSegment}
  *                          /epochs/marker              which history is current; see EpochMarker
  *                          /origin/marker              which cluster it belongs to; see Origin
  *
@@ -96,6 +97,15 @@ public final class GroupFiles {
             throw new UnusableException(folder + name + " was written by a newer version of Meridian");
         }
         return Bytes.of(file, HEAD_BYTES, length);
+    }
+
+    boolean isIntact(String name) throws IOException {
+        try {
+            var _ = get(name);
+            return true;
+        } catch (UnusableException _) {
+            return false;
+        }
     }
 
     private static int checksum(String name, byte[] file) {

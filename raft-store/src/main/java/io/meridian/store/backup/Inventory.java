@@ -24,6 +24,7 @@ public final class Inventory {
     private final List<Backup> backups = new ArrayList<>();
     private final Map<String, String> damaged = new TreeMap<>();
     private final Map<Long, List<ArchiveSegment>> segments = new HashMap<>();
+    private final Map<Long, List<ArchiveSegment>> ends = new HashMap<>();
     private final Map<Long, List<EpochMarker>> markers = new HashMap<>();
     private final Map<Long, List<Origin>> origins = new HashMap<>();
     private final Map<Long, Archive> archives = new HashMap<>();
@@ -97,6 +98,7 @@ public final class Inventory {
                         .add(name);
             }
         }
+        found.addUnlistedEnds(files);
         for (Map.Entry<Backup.Names, Set<String>> backup : ofBackups.entrySet()) {
             found.add(files, backup.getKey(), backup.getValue());
         }
@@ -109,8 +111,19 @@ public final class Inventory {
             segments.computeIfAbsent(segment.incarnation(), _ -> new ArrayList<>())
                     .add(segment);
             lastMillis.merge(segment.incarnation(), segment.lastMillis(), Math::max);
+        } else if (name.equals(segment.markerName())) {
+            ends.computeIfAbsent(segment.incarnation(), _ -> new ArrayList<>()).add(segment);
         } else {
             leftovers.put(name, segment.lastMillis());
+        }
+    }
+
+    /** A listing is not atomic, so it may have the marker of a segment that was being written, but not the segment. */
+    private void addUnlistedEnds(GroupFiles files) throws IOException {
+        for (ArchiveSegment end : ends.values().stream().flatMap(List::stream).toList()) {
+            if (!segments(end.incarnation()).contains(end) && files.isIntact(end.name())) {
+                add(end.name(), end);
+            }
         }
     }
 
@@ -256,6 +269,9 @@ public final class Inventory {
                         .thenComparingLong(reach -> archive(reach.backup().incarnation())
                                 .versionOf(reach.end().term()))
                         .thenComparing(Coverage::end)
+                        // An earlier backup and the archive have the databases that a later one lacks.
+                        .thenComparingInt(
+                                reach -> -reach.backup().lostSleepers().size())
                         .thenComparing(reach -> reach.backup().position())
                         .thenComparingLong(reach -> reach.backup().millis()));
     }
@@ -280,6 +296,11 @@ public final class Inventory {
         return segments.getOrDefault(incarnation, List.of());
     }
 
+    /** The segments that are marked as a leader's last one; empty for older releases. */
+    List<ArchiveSegment> ends(long incarnation) {
+        return ends.getOrDefault(incarnation, List.of());
+    }
+
     /** Empty for older releases; two if the first leader did not yet know the cluster's incarnation. */
     List<Origin> origin(long incarnation) {
         return origins.getOrDefault(incarnation, List.of());
@@ -291,7 +312,8 @@ public final class Inventory {
 
     Archive archive(long incarnation) {
         return archives.computeIfAbsent(
-                incarnation, _ -> new Archive(segments(incarnation), backups(incarnation), markers(incarnation)));
+                incarnation,
+                _ -> new Archive(segments(incarnation), ends(incarnation), backups(incarnation), markers(incarnation)));
     }
 
     /** The files of damaged or unfinished backups and of interrupted writes, each with its time. */

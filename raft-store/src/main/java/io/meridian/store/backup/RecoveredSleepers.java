@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -100,6 +101,10 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
             throw new UnusableException(
                     "backup " + backup.id() + " lacks the file of sleeping database " + stub.database());
         }
+        if (file.isLost()) {
+            throw new UnusableException("backup " + backup.id() + " " + Backup.describeLost(List.of(stub.database()))
+                    + ", but a later entry needs it. Restore the backup alone with --backup, or an earlier --time");
+        }
         List<String> parts = file.parts(backup.incarnation());
         return new PartsStream(parts.size(), number -> {
             try {
@@ -111,9 +116,26 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
         });
     }
 
+    /** Whether the backup lacks a sleeping database's file. A restore keeps its stub, so that it never seems empty. */
+    public boolean isLost(SleepingKeys stub) {
+        SleeperFile file = uploaded.get(stub.fileName());
+        return file != null && file.isLost() && !spilled.contains(stub.fileName());
+    }
+
+    /** Names the databases of a state whose files are lost; empty if there are none. */
+    public Optional<String> describeLost(GroupState state) {
+        List<Integer> lost = state.residency().sleepers().stream()
+                .filter(this::isLost)
+                .map(SleepingKeys::database)
+                .toList();
+        return lost.isEmpty() ? Optional.empty() : Optional.of(Backup.describeLost(lost));
+    }
+
     /** Reads the files of all of a state's sleeping databases; throws {@link UnusableException} if one is damaged. */
     public void checkAll(GroupState state, ProgressListener progressListener) throws IOException {
-        List<SleepingKeys> stubs = state.residency().sleepers();
+        List<SleepingKeys> stubs = state.residency().sleepers().stream()
+                .filter(stub -> !isLost(stub))
+                .toList();
         for (int i = 0; i < stubs.size(); i++) {
             progressListener.report("checking sleeping databases", i, stubs.size());
             try (InputStream in = open(stubs.get(i))) {

@@ -8,6 +8,7 @@ import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotHeader;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.QueueCommands;
@@ -88,7 +89,10 @@ public final class Recovery {
             state.resetForRestore();
             List<Integer> withQueue = new ArrayList<>();
             state.databases().forEach(id -> {
-                if (state.databases().hiddenBytes(id) > 0 && state.databases().isMain(id)) {
+                SleepingKeys stub = state.residency().stubOf(id);
+                if (state.databases().hiddenBytes(id) > 0
+                        && state.databases().isMain(id)
+                        && (stub == null || !sleepers.isLost(stub))) {
                     withQueue.add(id);
                 }
             });
@@ -183,10 +187,13 @@ public final class Recovery {
                         "there is no " + goal.wanted() + " in " + files + earliest(found, goal) + damageIn(found)));
         Backup backup = reach.backup();
         if (goal.isNewest() && reach.isBeforeGap()) {
-            throw new UnusableException(
-                    "the group continued after a gap in the archive. The last state before the gap, " + "of "
-                            + Instant.ofEpochMilli(reach.untilMillis()) + ", must be named: --backup " + backup.id()
-                            + " --index " + reach.end().index());
+            throw new UnusableException(found.archive(backup.incarnation())
+                            .lostEndAfter(reach.end())
+                            .map(lost -> "the archive has lost its end, up to " + lost.name() + ". Its last state, of ")
+                            .orElse(
+                                    "the group continued after a gap in the archive. The last state before the gap, of ")
+                    + Instant.ofEpochMilli(reach.untilMillis()) + ", must be named: --backup " + backup.id()
+                    + " --index " + reach.end().index());
         }
         return load(
                 files,

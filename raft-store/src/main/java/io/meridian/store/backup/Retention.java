@@ -29,6 +29,15 @@ final class Retention {
         Inventory found = Inventory.read(files);
         long horizon =
                 trustedMillis(found, newest, policy.interval()) - policy.keep().toMillis();
+        if (!newest.lostSleepers().isEmpty()) {
+            // The last complete backup and the archive after it may be the last copy of these databases.
+            horizon = Math.min(
+                    horizon,
+                    found.best(reach -> reach.backup().incarnation() == newest.incarnation()
+                                    && reach.backup().lostSleepers().isEmpty())
+                            .map(reach -> reach.backup().millis())
+                            .orElse(horizon));
+        }
         prune(files, found, newest.incarnation(), horizon, newest.millis());
         for (GroupFiles other : removed.groups()) {
             try {
@@ -136,6 +145,13 @@ final class Retention {
             if (segment.last().index() <= neededAfter
                     && !kept.includes(segment.lastMillis(), segment.last().index())) {
                 files.delete(segment.name());
+            }
+        }
+        for (ArchiveSegment end : found.ends(incarnation)) {
+            // Normally the archiver deletes each marker once it has written the next.
+            if (end.last().index() <= neededAfter
+                    && !kept.includes(end.lastMillis(), end.last().index())) {
+                files.delete(end.markerName());
             }
         }
     }

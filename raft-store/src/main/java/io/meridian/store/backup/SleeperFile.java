@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
  *
  * @param name see {@link SleepingKeys#fileName}
  * @param uploader the id of the backup that uploaded it
+ * @param bytes 0 if no node had an intact copy, so that the backup lacks it
  */
 record SleeperFile(String name, String uploader, long bytes) {
     static final String FOLDER = "sleeping/";
@@ -31,6 +32,10 @@ record SleeperFile(String name, String uploader, long bytes) {
 
     private static final Pattern PART =
             Pattern.compile("(db-\\d+-[0-9a-f]{32}\\.\\d{8}T\\d{6}Z-[0-9a-f]{6})-\\d+(\\..*)?");
+
+    boolean isLost() {
+        return bytes == 0;
+    }
 
     /** What the names of all its parts start with, below {@link #FOLDER}. */
     String stem() {

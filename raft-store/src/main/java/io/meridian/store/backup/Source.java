@@ -48,7 +48,7 @@ public interface Source {
     HeldSegments holdSegments() throws IOException;
 
     /**
-     * Saves a snapshot with every write acknowledged before the call, then computes a digest. Blocks for a time
+     * Saves a snapshot if it can, once every write acknowledged before the call is applied, then computes a digest. Blocks for a time
      * proportional to the number of keys.
      */
     Saved save() throws IOException;

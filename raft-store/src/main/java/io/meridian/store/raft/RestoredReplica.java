@@ -30,8 +30,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -55,8 +57,9 @@ public final class RestoredReplica {
      *
      * @param segments the folder for its segment files, which the caller must write before {@link #finish}
      * @param digest of the state after its reset for the new incarnation
+     * @param sleepers those whose files were written
      */
-    public record Written(Path file, Path segments, long index, String digest) {}
+    public record Written(Path file, Path segments, long index, String digest, List<SleepingKeys> sleepers) {}
 
     /** Takes the directory of a store that is not open; it need not exist. */
     public RestoredReplica(Path store, String group) {
@@ -87,12 +90,16 @@ public final class RestoredReplica {
      * Writes the state, modifying it first; see {@link GroupState#resetForRestore}.
      *
      * @param sleepers the files of its sleeping databases, which are copied
+     * @param isLost whether one of those files does not exist
      */
-    public Written write(GroupState state, SleepFile.Source sleepers) throws IOException, StoreException {
+    public Written write(GroupState state, SleepFile.Source sleepers, Predicate<SleepingKeys> isLost)
+            throws IOException, StoreException {
         Path path = restored.begin();
         state.resetForRestore();
         var _ = save(state, path);
-        for (SleepingKeys stub : state.residency().sleepers()) {
+        List<SleepingKeys> copied =
+                state.residency().sleepers().stream().filter(isLost.negate()).toList();
+        for (SleepingKeys stub : copied) {
             try (InputStream in = sleepers.open(stub);
                     FileChannel copy = FileChannel.open(
                             path.resolveSibling(stub.fileName()),
@@ -106,7 +113,8 @@ public final class RestoredReplica {
                 path,
                 restored.unfinishedSegments(),
                 state.appliedIndex(),
-                state.digest().toString());
+                state.digest().toString(),
+                copied);
     }
 
     /** Writes a state that no one else uses to a new file, syncs it, and returns the file's checksum. */
@@ -147,7 +155,7 @@ public final class RestoredReplica {
                 ExecutorService cores = SnapshotFiles.newLoadPool()) {
             GroupState state = SnapshotReader.read(in, commands, cores);
             digest = state.digest().toString();
-            for (SleepingKeys stub : state.residency().sleepers()) {
+            for (SleepingKeys stub : written.sleepers()) {
                 Path file = written.file().resolveSibling(stub.fileName());
                 Optional<String> problem = SleepFolder.problemWith(file, stub);
                 if (problem.isPresent()) {

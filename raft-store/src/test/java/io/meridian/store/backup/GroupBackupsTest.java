@@ -114,6 +114,44 @@ final class GroupBackupsTest extends BackupFixture {
     }
 
     @Test
+    void aLostEndOfTheArchiveIsNoticedAndWrittenAgain() throws IOException {
+        Leader leader = new Leader(history);
+        leader.write(3);
+        long kept = history.appliedIndex();
+        List<Path> before = named("/log/");
+        leader.write(2);
+        history.elect(11);
+        leader.write(2);
+        assertThat(named("/end/")).hasSize(1);
+        for (Path segment : named("/log/")) {
+            if (!before.contains(segment)) {
+                Files.delete(segment);
+            }
+        }
+
+        refuses(RestorePoint.NEWEST, "the archive has lost its end");
+        refuses(at(history.agreedClockMillis()), "does not cover");
+        recovers(RestorePoint.ofIndex(kept), history, kept);
+
+        history.elect(12);
+        new Leader(history).work();
+        recovers(RestorePoint.NEWEST, history, history.appliedIndex());
+    }
+
+    @Test
+    void aBackupAfterALostEndIsComplete() throws IOException {
+        Leader leader = new Leader(history);
+        leader.write(3);
+        for (Path segment : named("/log/")) {
+            Files.delete(segment);
+        }
+
+        Backup later = leader.backups.backUp(history, ProgressListener.NONE);
+
+        recovers(RestorePoint.NEWEST, history, later.position().index());
+    }
+
+    @Test
     void theArchiveCatchesUpAfterATargetOutage() throws IOException {
         Leader leader = new Leader(history);
         long archived = leader.backups.archivedMillis();

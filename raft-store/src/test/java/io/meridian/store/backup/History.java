@@ -50,6 +50,9 @@ final class History implements Source {
     /** The ids of the segments that no replica has. */
     final Set<Long> lostSegments = new HashSet<>();
 
+    /** The ids of the sleeping databases whose files no replica has. */
+    final Set<Integer> lostSleepers = new HashSet<>();
+
     private final long incarnation;
     private final GroupState state = new GroupState(AllCommands.TABLE);
     private final List<LogRecord> log = new ArrayList<>();
@@ -364,6 +367,9 @@ final class History implements Source {
 
         @Override
         public long check(SleepingKeys stub) throws IOException {
+            if (lostSleepers.contains(stub.database())) {
+                throw new IOException("it is damaged");
+            }
             return open(stub).available();
         }
 

@@ -150,6 +150,46 @@ final class SleeperBackupsTest extends BackupFixture {
     }
 
     @Test
+    void aFileThatIsDamagedOnEveryNodeIsLeftOutUntilItIsRepaired() throws Exception {
+        history.lostSleepers.add(3);
+
+        Backup partial = backUp(history);
+
+        assertThat(reaches().getFirst().backup().lostSleepers()).containsExactly(3);
+        requireIntact(partial);
+        try (Recovery.Recovered recovered = recover(RestorePoint.NEWEST)) {
+            assertThat(recovered.sleepers().describeLost(recovered.state()))
+                    .get()
+                    .asString()
+                    .contains("[3]");
+        }
+
+        history.lostSleepers.clear();
+        assertThat(backUp(history).omissions()).isEmpty();
+        assertThat(named("/sleeping/")).hasSize(DATABASES);
+    }
+
+    @Test
+    void theLastBackupWithADamagedDatabaseIsKeptAndPreferred() throws Exception {
+        Leader leader = new Leader(history);
+        Backup complete = reaches().getFirst().backup();
+        change(3);
+        history.lostSleepers.add(3);
+
+        for (int day = 0; day < 6; day++) {
+            history.pass(Duration.ofDays(1));
+            leader.write(1);
+        }
+
+        assertThat(reaches().getLast().backup().lostSleepers()).containsExactly(3);
+        try (Recovery.Recovered recovered = recover(RestorePoint.NEWEST)) {
+            assertThat(recovered.backup()).isEqualTo(complete);
+            assertThat(recovered.digest()).isEqualTo(history.digestAt(history.appliedIndex()));
+            assertThat(recovered.sleepers().describeLost(recovered.state())).isEmpty();
+        }
+    }
+
+    @Test
     void aFailedBackupLeavesNoFile() throws Exception {
         target.putsLeft = 6;
 
@@ -177,7 +217,8 @@ final class SleeperBackupsTest extends BackupFixture {
                         Map.of(0, "a"),
                         0,
                         0,
-                        LostSegments.NONE));
+                        LostSegments.NONE,
+                        List.of()));
         assertThat(Backup.decoded(names, hex(earlier + "03")).sleepers()).isEqualTo(3);
         assertThat(SleeperFile.decoded(hex("0161016205"))).containsExactly(new SleeperFile("a", "b", 5));
     }

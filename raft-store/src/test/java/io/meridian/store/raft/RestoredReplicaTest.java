@@ -32,7 +32,7 @@ final class RestoredReplicaTest {
     @Test
     void aRestoreThatFailsVerificationStartsNoReplica() throws Exception {
         RestoredReplica replica = new RestoredReplica(store, "us/0");
-        RestoredReplica.Written written = replica.write(state(), _ -> InputStream.nullInputStream());
+        RestoredReplica.Written written = replica.write(state(), _ -> InputStream.nullInputStream(), _ -> false);
         byte[] bytes = Files.readAllBytes(written.file());
         bytes[bytes.length / 2] ^= 1;
         Files.write(written.file(), bytes);
@@ -45,12 +45,12 @@ final class RestoredReplicaTest {
     @Test
     void anInterruptedRestoreMayBeRepeatedAndAFinishedOneIsNotOverwritten() throws Exception {
         RestoredReplica replica = new RestoredReplica(store, "us/0");
-        var _ = replica.write(state(), _ -> InputStream.nullInputStream());
+        var _ = replica.write(state(), _ -> InputStream.nullInputStream(), _ -> false);
 
-        RestoredReplica.Written written = replica.write(state(), _ -> InputStream.nullInputStream());
+        RestoredReplica.Written written = replica.write(state(), _ -> InputStream.nullInputStream(), _ -> false);
         replica.finish(written, AllCommands.TABLE);
 
-        assertThatThrownBy(() -> replica.write(state(), _ -> InputStream.nullInputStream()))
+        assertThatThrownBy(() -> replica.write(state(), _ -> InputStream.nullInputStream(), _ -> false))
                 .hasMessageContaining("overwrites nothing");
         assertThat(open().initialState()).endsWith(written.digest());
     }
