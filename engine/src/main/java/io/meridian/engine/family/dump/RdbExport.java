@@ -7,6 +7,8 @@ import io.meridian.engine.Numbers;
 import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.family.json.document.RdbJson;
+import io.meridian.engine.family.stream.RdbStream;
+import io.meridian.engine.family.stream.StreamValue;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ExpiryOption;
 import io.meridian.engine.ordered.HiddenKeyspace;
@@ -45,6 +47,7 @@ public final class RdbExport {
 
     private Consumer<Bytes> sink = _ -> {};
     private int version = VERSION_MIN;
+    private boolean isBackup;
     private int selected = -1;
     private long keys;
 
@@ -75,10 +78,11 @@ public final class RdbExport {
 
     /**
      * Like {@link #write}, but as a complete file of its own, with the highest version and without a checksum. The main
-     * group's file also has the hidden keys, except the secrets.
+     * group's file also has the hidden keys, except the secrets. Streams keep their idempotent producers.
      */
     public void writeFile(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
         sink = to;
+        isBackup = true;
         Bytes head = RdbFile.head(VERSION_MAX);
         out.raw(head.array(), head.offset(), head.length());
         writeKeys(group, cursor, advance, to, (key, value) -> {
@@ -150,6 +154,8 @@ public final class RdbExport {
         rdb.nextKey(key);
         if (value instanceof JsonValue document) {
             RdbJson.writeUnbounded(rdb, document);
+        } else if (isBackup && value instanceof StreamValue stream) {
+            RdbStream.writeWithProducers(rdb, stream, times.aheadMillis());
         } else {
             version = Math.max(version, RdbValues.write(rdb, value, times));
         }

@@ -4,6 +4,7 @@ package io.meridian.engine.family.stream;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,6 +52,11 @@ final class Producers {
     /** The number of duplicates that were not added. */
     long duplicates() {
         return duplicates;
+    }
+
+    /** All producers by name, including those whose entries have expired. */
+    Collection<Producer> all() {
+        return byName.values();
     }
 
     /** Whether deduplication was ever used or configured. */

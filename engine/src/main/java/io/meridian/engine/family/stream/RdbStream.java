@@ -53,6 +53,31 @@ public final class RdbStream {
     /** Writes the type {@link RdbType#STREAM_3} and a stream. */
     public static void write(RdbWriter out, StreamValue stream, long aheadMillis) {
         out.type(RdbType.STREAM_3);
+        writeContent(out, stream, aheadMillis);
+    }
+
+    /** Like {@link #write}, but a stream with idempotent producers keeps them, in the encoding of Redis 8.6. */
+    public static void writeWithProducers(RdbWriter out, StreamValue stream, long aheadMillis) {
+        out.type(stream.producers().isPresent() ? RdbType.STREAM_4 : RdbType.STREAM_3);
+        writeContent(out, stream, aheadMillis);
+        stream.producers().ifPresent(producers -> {
+            out.number(producers.seconds());
+            out.number(producers.entriesMax());
+            out.number(producers.all().size());
+            for (Producer producer : producers.all()) {
+                out.string(producer.name);
+                out.number(producer.size());
+                producer.forEach((id, idempotentId) -> {
+                    out.string(idempotentId);
+                    write(out, id);
+                });
+            }
+            out.number(producers.added());
+            out.number(producers.duplicates());
+        });
+    }
+
+    private static void writeContent(RdbWriter out, StreamValue stream, long aheadMillis) {
         out.number(stream.blocks());
         for (int i = 0; i < stream.blocks(); i++) {
             write(out, stream.entries(i));

@@ -150,6 +150,18 @@ class QueueBackupTest {
     }
 
     @Test
+    void aRestoredStreamStillRecognizesTheEntriesOfItsIdempotentProducers() throws IOException {
+        queue.redis.run("XADD s IDMP shop order-1 * f v");
+        queue.redis.run("XADD s IDMPAUTO shop * f w");
+
+        restore(write(true));
+
+        queue.redis.run("XADD s IDMP shop order-1 * f v");
+        queue.redis.run("XADD s IDMPAUTO shop * f w");
+        queue.redis.run("XLEN s").is(2);
+    }
+
+    @Test
     void aMessageAboveTheCommandLimitIsRestoredInParts() throws IOException {
         String body = "0123456".repeat(LINE_BYTES_MAX);
         queue.publish(spec(body));
