@@ -316,6 +316,46 @@ final class TopicBackupsIT {
     }
 
     @Test
+    void aClusterThatIsRestoredIntoTheMiddleOfADatabasesRestoreFinishesIt() throws Exception {
+        ClusterPlan plan = plan(ClusterPlan.oneRegion(2));
+        Tenant shop;
+        List<String> saved;
+        long middle;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            shop = new Tenants(cluster).create(NODE, "shop");
+            KafkaClients clients = clientsOf(cluster, NODE, shop);
+            createTopic(clients);
+            saved = produce(clients, "saved", 20);
+            String backup = backUp(cluster, shop);
+            var _ = produce(clients, "discarded", 2);
+            backUpGroups(cluster);
+            long before = cluster.replica(NODE, "us").appliedIndex();
+            var _ = restore(cluster, shop, backup).ok();
+            // Each record is staged by an entry of its own.
+            middle = (before + cluster.replica(NODE, "us").appliedIndex()) / 2;
+            awaitArchive(cluster, "us/0");
+        }
+
+        try (LocalCluster cluster = restore(plan, List.of("restore --group us/0 --index " + middle), "us/0")) {
+            new Tenants(cluster).awaitServed(NODE, shop);
+            ManagementClient root = ManagementClient.of(cluster, NODE, "root");
+            Await.until(
+                    "the database's restore is completed",
+                    () -> root.get("/v2/redis/restore-backup/" + shop.uuid())
+                            .json()
+                            .path("state")
+                            .asText()
+                            .equals("completed"));
+            for (String node : plan.nodes()) {
+                assertThat(consume(clientsOf(cluster, node, shop))).isEqualTo(saved);
+                Await.until(
+                        "only the restored segments have files",
+                        () -> cluster.node(node).store().segments().stats().files() == 7);
+            }
+        }
+    }
+
+    @Test
     void aDatabasesBackupsSharePiecesWhichAreRepairedAndDeletedWithIt() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(plan(ClusterPlan.oneRegion(1)), folder)) {
             Tenant shop = new Tenants(cluster).create(NODE, "shop");
@@ -402,7 +442,10 @@ final class TopicBackupsIT {
             for (String node : plan.nodes()) {
                 Path config = Files.writeString(folder.resolve(node + ".yaml"), cluster.configuration(node));
                 for (String command : commands) {
-                    assertThat(run(command, "--config", config.toString(), "--from-cluster", "test"))
+                    List<String> line = concat(
+                            List.of(command.split(" ")),
+                            List.of("--config", config.toString(), "--from-cluster", "test"));
+                    assertThat(run(line.toArray(String[]::new)))
                             .contains(output)
                             .endsWith("status 0");
                 }
