@@ -28,7 +28,8 @@ import java.util.function.Predicate;
  * and follows the keys that the transaction fills or renames.
  *
  * @param units the work, without the most expensive command, which would take as long outside a transaction
- * @param bytes the peak growth of the data after the first write, which needs no prediction: if it does not fit, nothing has changed yet
+ * @param bytes the peak growth of the data after the first write, which needs no prediction: if it does not
+ *     fit, nothing has changed yet
  */
 record TransactionCost(long units, long bytes) {
     private static final TransactionCost NONE = new TransactionCost(0, 0);
