@@ -7,6 +7,9 @@ import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.route.FailoverSafety;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** A committed log entry that revokes access, and that a failover must not undo. For one thread; its methods block. */
 public final class Revocation {
@@ -22,20 +25,30 @@ public final class Revocation {
 
     /** Waits briefly for all reachable replicas, so that their nodes stop accepting the old secret. */
     void awaitReachable() {
-        try {
-            safety.awaitReachable(ALL_REPLICAS_WAIT);
-        } catch (InterruptedException _) {
-            throw ControlException.interrupted(Kind.UNKNOWN);
-        }
+        join(safety.askAll(ALL_REPLICAS_WAIT), ALL_REPLICAS_WAIT);
     }
 
     /** Waits until the entry survives the loss of any one region, and otherwise reports an unknown outcome. */
     public void confirm() {
         long waitNanos = Math.min(groups.deadlineNanos() - System.nanoTime(), FailoverSafety.WAIT_MAX.toNanos());
+        long deadlineNanos = System.nanoTime() + waitNanos;
+        for (boolean isRetry = false; !safety.isDecided() && deadlineNanos - System.nanoTime() > 0; isRetry = true) {
+            if (isRetry) {
+                GroupCalls.pause(FailoverSafety.RETRY_MILLIS, Kind.UNKNOWN);
+            }
+            Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
+            join(safety.ask(left), left);
+        }
+        safety.risk().ifPresent(risk -> {
+            throw Kind.UNKNOWN.error(risk);
+        });
+    }
+
+    private static void join(CompletableFuture<?> round, Duration timeout) {
+        CountDownLatch ended = new CountDownLatch(1);
+        var _ = round.thenRun(ended::countDown);
         try {
-            safety.await(Duration.ofNanos(waitNanos)).ifPresent(risk -> {
-                throw Kind.UNKNOWN.error(risk);
-            });
+            var _ = ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
             throw ControlException.interrupted(Kind.UNKNOWN);
         }

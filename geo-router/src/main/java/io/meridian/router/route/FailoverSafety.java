@@ -17,8 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -78,6 +76,11 @@ public final class FailoverSafety {
         return ask(timeout, this::isDecided);
     }
 
+    /** Like {@link #ask}, but waits for all of them even if the entry is safe. */
+    public CompletableFuture<?> askAll(Duration timeout) {
+        return ask(timeout, () -> false);
+    }
+
     private CompletableFuture<?> ask(Duration timeout, BooleanSupplier isEnough) {
         List<String> asked = groupIn(reader.topology()).stream()
                 .flatMap(group -> group.nodes().stream())
@@ -91,35 +94,11 @@ public final class FailoverSafety {
                 .until(Boolean::booleanValue);
     }
 
-    /** Blocks until all reachable replicas have the entry, or until the timeout. */
-    public void awaitReachable(Duration timeout) throws InterruptedException {
-        join(ask(timeout, () -> false), timeout);
-    }
-
-    /** Blocks until the entry is safe, or until the timeout, and returns the remaining {@link #risk}. */
-    public Optional<String> await(Duration timeout) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        for (boolean isRetry = false; !isDecided() && deadlineNanos - System.nanoTime() > 0; isRetry = true) {
-            if (isRetry) {
-                Thread.sleep(RETRY_MILLIS);
-            }
-            Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
-            join(ask(left), left);
-        }
-        return risk();
-    }
-
-    private static void join(CompletableFuture<?> round, Duration timeout) throws InterruptedException {
-        CountDownLatch ended = new CountDownLatch(1);
-        var _ = round.thenRun(ended::countDown);
-        var _ = ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
     /**
      * The region whose loss a committed entry may not survive, if only these nodes have it. Empty for a group in a
      * single region, which cannot be failed over.
      */
-    public static Optional<RegionId> fatalLoss(Topology topology, Group group, Set<String> holders) {
+    private static Optional<RegionId> fatalLoss(Topology topology, Group group, Set<String> holders) {
         Map<RegionId, List<NodeId>> replicas = group.nodes().stream()
                 .collect(Collectors.groupingBy(
                         node -> topology.regionOf(node.name()).orElseThrow(), TreeMap::new, Collectors.toList()));
