@@ -100,8 +100,8 @@ final class TopicFailoverIT {
 
             assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2&dry-run"))
                     .contains("2 TOPIC Produce", "1 TOPIC DeleteRecords (cannot be replayed)");
-            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=3")).contains("replayed 3 writes");
-            operator.runUntilDone("ap-1", "replay-lost?run=4");
+            assertThat(operator.runUntilIncomplete("ap-1", "replay-lost?run=3")).contains("replayed 2 writes");
+            operator.runUntilIncomplete("ap-1", "replay-lost?run=4");
             assertValues(cluster, "eu-1", List.of("kept", "new-1", "new-2", "new-3", "after", "lost-1", "lost-2"));
         }
     }

@@ -165,7 +165,9 @@ final class QueueRelocationIT {
                     .get("scheduleId")
                     .asText();
             old.delete("/v2/schedules/" + schedule).ok();
-            String lostKey = old.post("/v2/keys/rotate", "").ok().get("next").asText();
+            // Applied, but no other region confirms it.
+            assertThat(old.post("/v2/keys/rotate", "").status()).isEqualTo(504);
+            String lostKey = old.get("/v2/keys").ok().get("next").asText();
             cluster.kill("ap-1");
             cluster.start("eu-1");
             operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
@@ -179,10 +181,10 @@ final class QueueRelocationIT {
 
             assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2&dry-run"))
                     .contains("1 QUEUE Publish", "1 QUEUE.PUBLISH", "1 QUEUE RotateSigningKeys (cannot be replayed)");
-            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=3")).contains("replayed 5 writes");
+            assertThat(operator.runUntilIncomplete("ap-1", "replay-lost?run=3")).contains("replayed 4 writes");
             Path lost = lostFiles("ap-1", "writes").getFirst();
             Files.delete(lost.resolveSibling("replayed"));
-            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=4")).contains("replayed 5 writes");
+            assertThat(operator.runUntilIncomplete("ap-1", "replay-lost?run=4")).contains("replayed 4 writes");
 
             assertThat(pendingBodies(queue)).containsExactlyInAnyOrder("survives", "over-http", "over-resp");
             assertThat(queue.get("/v2/schedules").ok()).isEmpty();

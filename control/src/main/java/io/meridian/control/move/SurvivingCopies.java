@@ -26,10 +26,18 @@ import java.util.stream.Stream;
  *
  * <p>The proof is the source's fence in the layout of the group that serves the keys now: if it belongs to the lost
  * epoch, the keys were copied from the lost log up to that fence. The topology's layout proves nothing, because its
- * fences may have been set after the failover. Without proof, a write counts as lost.
+ * fences may have been set after the failover. Without proof, a write counts as lost, unless a later
+ * move has replaced that fence.
  */
 public final class SurvivingCopies {
     private SurvivingCopies() {}
+
+    /**
+     * The writes that are proven to survive.
+     *
+     * @param isInDoubt whether a later move may have overwritten the proof that more of them do
+     */
+    public record Found(CopiedKeys copied, boolean isInDoubt) {}
 
     /**
      * Queries the leaders of the database's groups, unless it has never moved.
@@ -37,7 +45,7 @@ public final class SurvivingCopies {
      * @param known the newest layout that this node knows
      * @throws IOException if the answer cannot be determined yet
      */
-    public static CopiedKeys find(
+    public static Found find(
             Database database, Layout known, LostMoves lost, InternalProposer proposer, MoveCoordinator moves)
             throws IOException, InterruptedException {
         // The topology may not have the switch yet, or may have lost it.
@@ -46,7 +54,7 @@ public final class SurvivingCopies {
                 .filter(move -> move.getDatabase() == database.id())
                 .ifPresent(move -> targets.add(move.getTarget()));
         if (known.generation() == 0 && targets.isEmpty()) {
-            return lost.copied();
+            return new Found(lost.copied(), false);
         }
         String undecided =
                 "it is not known yet which lost writes of database " + database.name() + " a move has copied: ";
@@ -73,13 +81,14 @@ public final class SurvivingCopies {
      * @param layout the newest layout, all of whose groups serve their keys
      * @param isLost whether a failover has lost a fence
      */
-    static CopiedKeys decide(
+    static Found decide(
             LostMoves lost, Layout layout, Map<String, KeyOwnership> residences, Predicate<Layout.Fence> isLost) {
         Set<Bytes> prefixes = new TreeSet<>(lost.copied().indexByPrefix().keySet());
         prefixes.add(Bytes.EMPTY);
         Stream.concat(Stream.of(layout), residences.values().stream().map(KeyOwnership::layout))
                 .forEach(one -> one.prefixes().forEach(prefix -> prefixes.add(prefix.start())));
         Map<Bytes, Long> indexes = new TreeMap<>();
+        boolean lacksProof = false;
         for (Bytes prefix : prefixes) {
             String owner = layout.groupOf(prefix);
             // Later moves replace the fences, so an earlier result stands unless the copy has been lost since.
@@ -88,14 +97,27 @@ public final class SurvivingCopies {
                 boolean hasMovedBack = layout.fences().stream().noneMatch(isLost)
                         && fenceOf(owner, layout.fences()).isPresent();
                 indexes.put(prefix, hasMovedBack ? before : 0);
+                lacksProof |= before == 0
+                        && hasMovedBack
+                        && isReplaced(lost, layout.fences())
+                        && layout.fencesBefore(owner).stream()
+                                .anyMatch(fence -> lost.targets().contains(fence.group()));
             } else {
                 List<Layout.Fence> fences =
                         Objects.requireNonNull(residences.get(owner)).layout().fences();
                 boolean isIncomplete = fenceOf(owner, fences).filter(isLost).isPresent();
                 indexes.put(prefix, isIncomplete ? 0 : Math.max(before, provenIndex(lost, owner, fences)));
+                lacksProof |= before == 0 && !isIncomplete && isReplaced(lost, fences);
             }
         }
-        return new CopiedKeys(indexes);
+        return new Found(new CopiedKeys(indexes), lacksProof && !lost.targets().isEmpty());
+    }
+
+    /** Whether the lost group's fence is from after the failover. */
+    private static boolean isReplaced(LostMoves lost, List<Layout.Fence> fences) {
+        return fenceOf(lost.group(), fences)
+                .filter(fence -> fence.epoch() > lost.epoch())
+                .isPresent();
     }
 
     private static long provenIndex(LostMoves lost, String owner, List<Layout.Fence> fences) {

@@ -5,8 +5,10 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.report.ScriptReport;
+import io.meridian.metadata.Database;
 import io.meridian.router.Router;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.store.lost.LostWrite;
@@ -54,6 +56,9 @@ final class BatchSender {
                     return replies.subList(0, done);
                 }
                 Reply.Failure refusal = refusalIn(replies.getFirst()).orElseThrow();
+                if (isOvertaken(refusal)) {
+                    throw new ReplayStoppedException("a write was refused: " + refusal.line());
+                }
                 if (isForMemory(refusal) || System.nanoTime() - deadline >= 0) {
                     if (skipsRefused) {
                         return List.of(refusal);
@@ -73,10 +78,13 @@ final class BatchSender {
     private List<Reply> sendOnce(List<LostWrite> writes)
             throws InterruptedException, TimeoutException, ReplayStoppedException {
         int database = writes.getFirst().database();
-        Layout layout = router.layouts()
-                .now(router.catalog()
-                        .find(database)
-                        .orElseThrow(() -> new ReplayStoppedException("database " + database + " has been deleted")));
+        Database definition = router.catalog()
+                .find(database)
+                .orElseThrow(() -> new ReplayStoppedException("database " + database + " has been deleted"));
+        Layout layout = router.layouts().now(definition);
+        // With it, the group refuses the writes after a rotation that this node has not heard of.
+        Provenance provenance =
+                definition.isManaged() ? new Provenance(definition.tokenGeneration(), Provenance.NONE) : null;
         long memoryBytesMax = router.host().memoryBytesMax(database);
         ReplayBatch batch = new ReplayBatch();
         for (LostWrite write : writes) {
@@ -93,7 +101,7 @@ final class BatchSender {
         }
         List<Reply> replies = new ArrayList<>();
         for (String group : batch.groups()) {
-            replies.addAll(proposer.run(group, commands -> batch.fill(commands, group, database)));
+            replies.addAll(proposer.run(group, commands -> batch.fill(commands, group, database, provenance)));
         }
         replies.replaceAll(ScriptReport::removedFrom);
         if (replies.size() == batch.size()) {
@@ -116,8 +124,23 @@ final class BatchSender {
         return errorIn(reply)
                 .filter(failure -> hasRunNothing
                         && (isForMemory(failure)
+                                || isOvertaken(failure)
                                 || failure.kind() == FailureKind.BUSY
                                 || failure.kind() == FailureKind.TRYAGAIN));
+    }
+
+    /** Whether a restore or a rotation has begun during the replay; the next run holds the writes back. */
+    private static boolean isOvertaken(Reply.Failure failure) {
+        return failure.equals(Errors.DATABASE_RESTORING) || failure.equals(Errors.TOKEN_ROTATED);
+    }
+
+    /** Whether a write did not run, and can once its keys have one home again, or its script is loaded. */
+    static boolean mayRunLater(Reply reply) {
+        return reply.equals(Errors.CROSS_REGION)
+                || (reply instanceof Reply.Array all
+                        && all.items().size() == 1
+                        && all.items().getFirst() instanceof Reply.Failure failure
+                        && failure.line().startsWith("NOSCRIPT"));
     }
 
     private static boolean isForMemory(Reply.Failure failure) {

@@ -14,9 +14,11 @@ import io.meridian.store.lost.LostMoves;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,7 @@ final class CopyCheck {
     private final OutcomeCheck outcomes;
     private final Layouts layouts;
     private final Map<Part, Layout> checkedAt = new HashMap<>();
+    private final Set<Part> inDoubt = new HashSet<>();
     // The topology version at which all databases of a folder were last found to be checked.
     private final Map<LostFolder, Long> checkedVersions = new HashMap<>();
     private final Map<LostFolder, String> lastFailures = new HashMap<>();
@@ -59,14 +62,22 @@ final class CopyCheck {
 
     private void check(LostFolder folder, Database database, LostMoves lost, Layout known)
             throws IOException, InterruptedException {
+        Part part = new Part(folder, database.id());
         // Recording reads the moves of all the folder's databases, of which there may be thousands.
         if (known.generation() > 0 || !lost.targets().isEmpty() || moves.isMoving(database.id())) {
-            folder.recordCopied(
-                    database.id(),
-                    SurvivingCopies.find(database, known, lost, router.newProposer(), moves),
-                    router.commands());
+            SurvivingCopies.Found found = SurvivingCopies.find(database, known, lost, router.newProposer(), moves);
+            folder.recordCopied(database.id(), found.copied(), router.commands());
+            var _ = found.isInDoubt() ? inDoubt.add(part) : inDoubt.remove(part);
         }
-        checkedAt.put(new Part(folder, database.id()), known);
+        checkedAt.put(part, known);
+    }
+
+    /** Whether writes that the last check has left in a folder may have survived through a move all the same. */
+    boolean isInDoubt(LostFolder folder, Database database) {
+        // Version 0.1 did not record the lost steps of moves.
+        return folder.isRespOnly()
+                ? layouts.newestRouted(database, moves.topology()).generation() > 0
+                : inDoubt.contains(new Part(folder, database.id()));
     }
 
     /** Checks new folders, and databases whose layout has changed. The next call retries any failures. */
@@ -77,6 +88,7 @@ final class CopyCheck {
             isAnyGone |= lastFailures.keySet().retainAll(folders);
             if (isAnyGone) {
                 checkedAt.keySet().removeIf(part -> !folders.contains(part.folder()));
+                inDoubt.removeIf(part -> !folders.contains(part.folder()));
             }
             for (LostFolder folder : folders) {
                 checkIfChanged(folder, moves.topology());

@@ -4,6 +4,7 @@ package io.meridian.control.replay;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.queue.LostCancels;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
@@ -35,6 +37,7 @@ final class FolderReplay {
     private final LostFolder folder;
     private final CommandTable commands;
     private final Selection selection;
+    private final FolderHolds holds;
     private final ReplayProgress replayed;
     private final Map<Integer, ReplayCounts> tallies = new TreeMap<>();
     // By database: the order of writes matters only within a database.
@@ -47,11 +50,31 @@ final class FolderReplay {
      * @param withSigned whether signed requests are replayed although the group may have run them too
      * @param isAfterPipe whether the operator has piped the {@code .resp} files, so that their writes count as
      *     replayed
+     * @param included the reasons that hold nothing back
      */
-    record Selection(IntPredicate databases, boolean withWatched, boolean withSigned, boolean isAfterPipe) {}
+    record Selection(
+            IntPredicate databases, boolean withWatched, boolean withSigned, boolean isAfterPipe, Set<Hold> included) {}
 
-    /** A write and its 1-based position among those with the same {@link LostFolder#counterOf}. */
-    private record Numbered(LostWrite write, long number) {}
+    /**
+     * A write and its 1-based positions.
+     *
+     * @param number among the writes with the same {@link LostFolder#counterOf}
+     * @param position among the writes of its database
+     */
+    private record Numbered(LostWrite write, long number, long position) {}
+
+    /** Numbers the writes of one pass over the folder. */
+    private static final class Numbering {
+        private final Map<String, Long> byCounter = new HashMap<>();
+        private final Map<Integer, Long> byDatabase = new HashMap<>();
+
+        Numbered next(LostWrite write) {
+            return new Numbered(
+                    write,
+                    byCounter.merge(LostFolder.counterOf(write), 1L, Long::sum),
+                    byDatabase.merge(write.database(), 1L, Long::sum));
+        }
+    }
 
     private static final class Pending {
         final List<Numbered> writes = new ArrayList<>();
@@ -61,13 +84,22 @@ final class FolderReplay {
     /**
      * Reads the whole folder and counts the pending writes, so that a corrupt file is found before anything is changed.
      */
-    FolderReplay(LostFolder folder, CommandTable commands, Selection selection) throws IOException {
+    FolderReplay(LostFolder folder, CommandTable commands, Selection selection, FolderHolds holds) throws IOException {
         this.folder = folder;
         this.commands = commands;
         this.selection = selection;
+        this.holds = holds;
         this.replayed = folder.progress();
-        Map<String, Long> seen = new HashMap<>();
-        folder.read(commands, (write, isRefused) -> count(number(write, seen), isRefused));
+        Numbering first = new Numbering();
+        folder.read(commands, (write, _) -> {
+            Numbered one = first.next(write);
+            // An earlier version may have replayed it already.
+            if (!write.commands().isEmpty() && write.replay(commands) == Replay.BARRIER && !isRecorded(one)) {
+                holds.addBarrier(write.database(), one.position());
+            }
+        });
+        Numbering second = new Numbering();
+        folder.read(commands, (write, isRefused) -> count(second.next(write), isRefused));
     }
 
     LostFolder folder() {
@@ -79,10 +111,6 @@ final class FolderReplay {
         return tallies;
     }
 
-    private static Numbered number(LostWrite write, Map<String, Long> seen) {
-        return new Numbered(write, seen.merge(LostFolder.counterOf(write), 1L, Long::sum));
-    }
-
     private void count(Numbered one, boolean isRefused) {
         LostWrite write = one.write();
         if (!selection.databases().test(write.database())) {
@@ -91,21 +119,46 @@ final class FolderReplay {
         ReplayCounts tally = tallyOf(write);
         if (write.commands().isEmpty()) {
             replayed.recordSkipped(LostFolder.counterOf(write), one.number());
-            tally.refused += isRefused ? 1 : 0;
-            tally.copied += isRefused ? 0 : 1;
+            if (write.replay(commands) != Replay.IGNORED) {
+                tally.refused += isRefused ? 1 : 0;
+                tally.copied += isRefused ? 0 : 1;
+            }
             return;
         }
         tally.writes++;
-        if (isDue(one)) {
-            tally.due++;
-            write.commands().forEach(command -> tally.commands.merge(nameOf(command.args()), 1L, Long::sum));
-        } else if (isRecorded(one) || isSelected(write)) {
+        if (isRecorded(one) || (wasPiped(write) && isSelected(write))) {
             tally.replayedBefore++;
+        } else if (isDue(one)) {
+            tally.due++;
+            countCommands(write, tally.commands);
+        } else if (isManual(write) || isSelected(write)) {
+            replayed.recordSkipped(LostFolder.counterOf(write), one.number());
+            tally.held++;
+            countCommands(write, isManual(write) ? tally.manualCommands : tally.heldCommands);
+            if (!isManual(write)) {
+                holdsOf(one).forEach(hold -> tally.holds.merge(hold, 1L, Long::sum));
+            }
         } else if (write.isSigned()) {
             tally.signed++;
         } else {
             tally.skipped++;
         }
+    }
+
+    private void countCommands(LostWrite write, Map<String, Long> counts) {
+        write.commands()
+                .forEach(command ->
+                        counts.merge(write.internalBarrier().orElseGet(() -> nameOf(command.args())), 1L, Long::sum));
+    }
+
+    private boolean isManual(LostWrite write) {
+        return write.replay(commands) != Replay.REPLAYED;
+    }
+
+    private Set<Hold> holdsOf(Numbered one) {
+        Set<Hold> all = holds.of(one.write().database(), one.position());
+        all.removeAll(selection.included());
+        return all;
     }
 
     private ReplayCounts tallyOf(LostWrite write) {
@@ -123,9 +176,17 @@ final class FolderReplay {
     }
 
     private boolean isDue(Numbered one) {
-        boolean wasPiped =
-                selection.isAfterPipe() && (folder.isRespOnly() || one.write().canBePiped(commands));
-        return isSelected(one.write()) && !one.write().commands().isEmpty() && !isRecorded(one) && !wasPiped;
+        LostWrite write = one.write();
+        return isSelected(write)
+                && !write.commands().isEmpty()
+                && !isRecorded(one)
+                && !wasPiped(write)
+                && !isManual(write)
+                && holdsOf(one).isEmpty();
+    }
+
+    private boolean wasPiped(LostWrite write) {
+        return selection.isAfterPipe() && (folder.isRespOnly() || write.canBePiped(commands));
     }
 
     /**
@@ -134,9 +195,9 @@ final class FolderReplay {
      * @param progress called after each batch
      */
     void run(BatchSender sender, Runnable progress) throws IOException, ReplayStoppedException {
-        Map<String, Long> seen = new HashMap<>();
+        Numbering numbering = new Numbering();
         folder.read(commands, (write, _) -> {
-            Numbered one = number(write, seen);
+            Numbered one = numbering.next(write);
             if (isDue(one)) {
                 Pending own = pending.computeIfAbsent(write.database(), _ -> new Pending());
                 if (own.writes.size() >= BATCH_WRITES_MAX
@@ -151,10 +212,10 @@ final class FolderReplay {
             flush(own, sender, progress);
         }
         if (selection.isAfterPipe()) {
-            seen.clear();
+            Numbering again = new Numbering();
             folder.read(commands, (write, _) -> {
-                Numbered one = number(write, seen);
-                if (isSelected(write) && !write.commands().isEmpty()) {
+                Numbered one = again.next(write);
+                if (isSelected(write) && !write.commands().isEmpty() && wasPiped(write)) {
                     replayed.recordReplayed(LostFolder.counterOf(write), one.number());
                 }
             });
@@ -164,6 +225,7 @@ final class FolderReplay {
 
     private void flush(Pending own, BatchSender sender, Runnable progress) throws ReplayStoppedException {
         while (!own.writes.isEmpty()) {
+            holds.beforeBatch(own.writes.getFirst().write().database());
             List<Reply> replies =
                     sender.send(own.writes.stream().map(Numbered::write).toList());
             for (Reply reply : replies) {
@@ -175,7 +237,12 @@ final class FolderReplay {
                                 "write " + done.number() + " (" + nameOf(done.write()) + "): " + error.line()));
                 recordUnmatchedCancels(done, reply, tally);
                 recordPossibleDuplicates(done.write(), reply, tally);
-                replayed.recordReplayed(LostFolder.counterOf(done.write()), done.number());
+                if (BatchSender.mayRunLater(reply)) {
+                    replayed.recordSkipped(LostFolder.counterOf(done.write()), done.number());
+                    tally.unapplied++;
+                } else {
+                    replayed.recordReplayed(LostFolder.counterOf(done.write()), done.number());
+                }
             }
             try {
                 replayed.save();

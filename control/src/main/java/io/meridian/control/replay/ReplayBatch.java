@@ -4,12 +4,14 @@ package io.meridian.control.replay;
 import io.meridian.control.replay.RoutedWrite.Refusable;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive writes of one database that go to one group in one entry.
@@ -56,10 +58,11 @@ final class ReplayBatch {
     }
 
     /** Adds one transaction per write to the command batch for one of the groups. */
-    void fill(CommandBatch commands, String group, int database) {
+    void fill(CommandBatch commands, String group, int database, @Nullable Provenance provenance) {
         for (RoutedWrite write : writes) {
             Transaction transaction = write.byGroup().get(group);
             if (transaction != null) {
+                commands.provenance(provenance);
                 commands.transaction(database, transaction, false);
             }
         }

@@ -2,6 +2,7 @@
 package io.meridian.control.replay;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,18 @@ final class ReplayCounts {
     /** Writes of signed requests that this run skips. */
     long signed;
 
+    /** Writes that this run holds back, or that are never replayed. */
+    long held;
+
+    /** How many of those each reason that the operator has not included holds back. */
+    final Map<Hold, Long> holds = new EnumMap<>(Hold.class);
+
+    /** How many commands of each name the writes with such reasons have. */
+    final Map<String, Long> heldCommands = new TreeMap<>();
+
+    /** The same for the writes that are never replayed. */
+    final Map<String, Long> manualCommands = new TreeMap<>();
+
     /** Not lost, because a move copied them. Not included in writes. */
     long copied;
 
@@ -31,6 +44,9 @@ final class ReplayCounts {
     long replayed;
     /** Replayed writes whose reply contained an error. */
     long errors;
+
+    /** Those of them that did not run, and that the next run tries again. */
+    long unapplied;
 
     String firstError = "";
     /** How many pending commands there are of each name. */

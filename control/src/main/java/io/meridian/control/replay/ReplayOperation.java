@@ -2,6 +2,7 @@
 package io.meridian.control.replay;
 
 import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.common.ControlException;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.operation.BackgroundRuns;
 import io.meridian.control.operation.Operation;
@@ -19,6 +20,7 @@ import io.meridian.store.lost.LostFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +47,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
     private final Path store;
     private final Catalog catalog;
     private final Router router;
+    private final SurvivingHistory history;
     private final BackgroundRuns runs = new BackgroundRuns("a replay");
     private final OutcomeCheck outcomes;
     private final CopyCheck copies;
@@ -53,7 +56,14 @@ public final class ReplayOperation implements Operation, AutoCloseable {
             Thread.ofPlatform().daemon().name("replay").factory());
 
     /** @param store the directory of the node's store */
-    public ReplayOperation(Path store, Store replicas, Catalog catalog, Router router, MoveCoordinator moves) {
+    public ReplayOperation(
+            Path store,
+            Store replicas,
+            Catalog catalog,
+            Router router,
+            MoveCoordinator moves,
+            SurvivingHistory history) {
+        this.history = history;
         this.store = store;
         this.catalog = catalog;
         this.router = router;
@@ -84,11 +94,25 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         if (name.isPresent() && only.isEmpty()) {
             return Outcome.refused("there is no database " + name.get());
         }
+        Set<Hold> included = EnumSet.noneOf(Hold.class);
+        for (String word : request.optional("include")
+                .map(list -> List.of(list.split(",", -1)))
+                .orElse(List.of())) {
+            Optional<Hold> hold = Hold.named(word);
+            if (hold.isEmpty()) {
+                return Outcome.refused("--include takes some of " + List.of(Hold.values()) + ", not '" + word + "'");
+            }
+            included.add(hold.get());
+        }
+        if (!included.isEmpty() && only.isEmpty()) {
+            return Outcome.refused("--include is a decision about one database: name it with --database");
+        }
         FolderReplay.Selection selection = new FolderReplay.Selection(
                 id -> only.map(database -> database.id() == id).orElse(true),
                 request.has("watched"),
                 request.has("signed"),
-                request.has("after-pipe"));
+                request.has("after-pipe"),
+                included);
         // A dry run reads whole files too, so it also runs in the background.
         return runs.poll(request.required("run") + (request.isDryRun() ? " dry" : ""), () -> {
             AtomicReference<Outcome> run = new AtomicReference<>(Outcome.inProgress("reading lost writes"));
@@ -115,17 +139,22 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                 existing(requested.databases(), gone),
                 requested.withWatched(),
                 requested.withSigned(),
-                requested.isAfterPipe());
+                requested.isAfterPipe(),
+                requested.included());
         try {
             for (LostFolder folder : LostFolder.allIn(store)) {
                 if (only.map(folder.name()::equals).orElse(true)) {
+                    history.sync();
                     outcomes.check(folder).ifPresent(warnings::add);
                     copies.check(folder, selection.databases());
-                    folders.add(new FolderReplay(folder, router.commands(), selection));
+                    FolderHolds holds = new FolderHolds(folder, history, copies, catalog);
+                    folders.add(new FolderReplay(folder, router.commands(), selection, holds));
                 }
             }
         } catch (IOException unusable) {
             return Outcome.refused("nothing was replayed: " + FileErrors.text(unusable));
+        } catch (ControlException unanswered) {
+            return Outcome.refused("nothing was replayed: " + unanswered.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Outcome.refused("nothing was replayed: the node is stopping");
@@ -153,7 +182,12 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         }
         long due = sum(folders, tally -> tally.due);
         if (request.isDryRun()) {
-            return report(Outcome.State.DONE, "this would replay " + due + " writes", folders, warnings, true);
+            return report(
+                    Outcome.State.DONE,
+                    "this would replay " + due + " writes" + omissionsOf(folders),
+                    folders,
+                    warnings,
+                    true);
         }
         BatchSender sender = new BatchSender(router, request.has("skip-refused"));
         Runnable reportProgress = () -> progress.accept(
@@ -162,7 +196,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
             for (FolderReplay folder : folders) {
                 folder.run(sender, reportProgress);
             }
-        } catch (IOException | ReplayStoppedException stopped) {
+        } catch (IOException | ReplayStoppedException | ControlException stopped) {
             String reason = stopped instanceof IOException failed ? FileErrors.text(failed) : stopped.getMessage();
             return report(
                     Outcome.State.INCOMPLETE,
@@ -171,7 +205,39 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                     warnings,
                     false);
         }
-        return report(Outcome.State.DONE, "replayed " + due + " writes", folders, warnings, false);
+        String omissions = omissionsOf(folders) + (gone.size() > deleted ? "; some databases are skipped" : "");
+        return report(
+                omissions.isEmpty() ? Outcome.State.DONE : Outcome.State.INCOMPLETE,
+                "replayed " + (due - sum(folders, tally -> tally.unapplied)) + " writes" + omissions,
+                folders,
+                warnings,
+                false);
+    }
+
+    /** What the summary says about the writes that were not applied; empty if there are none. */
+    private static String omissionsOf(List<FolderReplay> folders) {
+        long errors = sum(folders, tally -> tally.errors);
+        long held = sum(folders, tally -> tally.held + tally.skipped + tally.signed);
+        return (errors > 0 ? "; " + errors + " failed" : "")
+                + (held > 0 ? "; " + held + " are held back, and exist only in their folder" : "");
+    }
+
+    private static List<String> holdsOf(ReplayCounts tally, int id, String database) {
+        List<String> lines = new ArrayList<>();
+        if (!tally.manualCommands.isEmpty()) {
+            lines.add(database + ": never replayed, so repeat what is still wanted: " + listOf(tally.manualCommands)
+                    + ". The Redis commands are in database-" + id + ".held");
+        }
+        if (!tally.heldCommands.isEmpty()) {
+            lines.add(database + ": held back: " + listOf(tally.heldCommands));
+        }
+        tally.holds.forEach((hold, count) ->
+                lines.add(database + ": " + count + " writes need --include " + hold + ": " + hold.reason()));
+        if (tally.unapplied > 0) {
+            lines.add(database + ": " + tally.unapplied + " writes stay pending until their keys have one home,"
+                    + " or their script is loaded");
+        }
+        return lines;
     }
 
     /** Excludes the created databases that the catalog lacks, and collects their ids. A replay never revives one. */
@@ -200,7 +266,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
 
     private Outcome report(
             Outcome.State state, String summary, List<FolderReplay> folders, List<String> warnings, boolean isDryRun) {
-        Table table = new Table("folder", "database", "writes", "replayed", "errors", "pending", "watched");
+        Table table = new Table("folder", "database", "writes", "replayed", "errors", "pending", "watched", "held");
         List<String> lines = new ArrayList<>();
         for (FolderReplay folder : folders) {
             folder.tallies().forEach((id, tally) -> {
@@ -209,15 +275,17 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                         folder.folder().name(),
                         database,
                         tally.writes,
-                        tally.replayedBefore + tally.replayed,
+                        tally.replayedBefore + tally.replayed - tally.unapplied,
                         tally.errors,
-                        tally.due - tally.replayed,
-                        tally.skipped);
+                        tally.due - tally.replayed + tally.unapplied,
+                        tally.skipped,
+                        tally.held);
                 if (isDryRun && tally.due > 0) {
                     lines.add(database + ": " + listOf(tally.commands));
                 } else if (tally.errors > 0) {
                     lines.add(database + ": the first error was at " + tally.firstError);
                 }
+                lines.addAll(holdsOf(tally, id, database));
                 tally.duplicateWarnings.forEach(warning -> lines.add(database + ": " + warning));
             });
         }

@@ -6,6 +6,9 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.acl.CommandRules;
+import io.meridian.engine.acl.Rights;
+import io.meridian.engine.acl.Selector;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
@@ -13,11 +16,13 @@ import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.report.ReportRequest;
 import io.meridian.store.lost.LostWrite;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -70,7 +75,9 @@ record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable 
         if (groups.size() <= 1) {
             steps.put(
                     groups.stream().findAny().orElse(layout.main()),
-                    write.content().commands());
+                    write.content().commands().stream()
+                            .map(step -> withoutBarriers(step, table))
+                            .toList());
         } else {
             split(write, layout, table, steps);
         }
@@ -80,7 +87,36 @@ record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable 
         return new RoutedWrite(byGroup, namesAllKeys ? keys : Set.of(), refusable);
     }
 
-    /** Splits a command such as DEL or FLUSHALL among groups, as the router would. */
+    /** Takes the right to flush from a script, which may take another branch on the current data. */
+    private static Transaction.Step withoutBarriers(Transaction.Step step, CommandTable table) {
+        if (!(step instanceof Transaction.Queued(int number, Args line))
+                || !table.require(line).spec().has(Flag.RUNS_COMMANDS)) {
+            return step;
+        }
+        List<String> denials = table.commands().stream()
+                .map(Command::spec)
+                .filter(spec -> !spec.has(Flag.NOSCRIPT) && spec.isClientBarrier())
+                .map(spec -> "-" + spec.name().toLowerCase(Locale.ROOT))
+                .toList();
+        Bytes logged = ReportRequest.rightsIn(line.attached());
+        Rights rights = logged.isEmpty() ? new Rights("default", List.of(Selector.EVERYTHING)) : Rights.of(logged);
+        List<Selector> selectors = new ArrayList<>();
+        for (Selector selector : rights.selectors()) {
+            List<String> rules = new ArrayList<>(selector.commands().rules());
+            rules.addAll(denials);
+            selectors.add(new Selector(
+                    new CommandRules(selector.commands().isAll(), rules), selector.keys(), selector.channels()));
+        }
+        Bytes limited = new Rights(rights.user(), selectors).encoded();
+        Args copy = Args.of(line.bytesFrom(0));
+        copy.attach(ReportRequest.in(line.attached())
+                .map(request -> request.attachment(limited))
+                .orElse(limited));
+        var _ = table.require(copy).parser().parse(copy); // records the feature level that it needs
+        return new Transaction.Queued(number, copy);
+    }
+
+    /** Splits a command such as DEL or SCRIPT LOAD among groups, as the router would. */
     private static void split(
             LostWrite write, Layout layout, CommandTable table, Map<String, List<Transaction.Step>> into) {
         Transaction.Queued only = write.commands().getFirst();

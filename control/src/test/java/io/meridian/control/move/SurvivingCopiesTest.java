@@ -61,7 +61,27 @@ final class SurvivingCopiesTest {
         assertThat(decide(CopiedKeys.NONE, true, earlier, LEFT, OPENED)).isEqualTo(CopiedKeys.NONE);
     }
 
+    @Test
+    void aLaterMoveThatReplacesTheFenceLeavesDoubtUnlessTheCopyWasProvenBefore() {
+        Layout back =
+                MOVED.moved(PREFIX, "ap/0").with(new Fence("eu/0", 1, 30, 0)).with(new Fence("ap/0", 1, 60, 7));
+        Layout more = MOVED.moved(Bytes.of("q:"), "eu/0")
+                .with(new Fence("ap/0", 1, 60, 7))
+                .with(new Fence("eu/0", 1, 30, 0));
+        assertThat(find(CopiedKeys.NONE, false, back).isInDoubt()).isTrue();
+        assertThat(find(CopiedKeys.NONE, false, more).isInDoubt()).isTrue();
+        assertThat(find(CopiedKeys.NONE, false, MOVED, LEFT).isInDoubt()).isFalse();
+        assertThat(find(new CopiedKeys(Map.of(Bytes.EMPTY, 50L, PREFIX, 50L)), false, back)
+                        .isInDoubt())
+                .isFalse();
+    }
+
     private static CopiedKeys decide(CopiedKeys before, boolean hasReceived, Layout layout, Fence... lostFences) {
+        return find(before, hasReceived, layout, lostFences).copied();
+    }
+
+    private static SurvivingCopies.Found find(
+            CopiedKeys before, boolean hasReceived, Layout layout, Fence... lostFences) {
         Map<String, KeyOwnership> residences = new TreeMap<>();
         layout.groups()
                 .forEach(group -> residences.put(

@@ -351,6 +351,9 @@ final class Executor {
             boolean wasOpen = keys.readers().excludeOtherDatabases();
             Reply reply = Executor.this.run(parsed, database, number, own, isFull);
             keys.budget().recordWrite();
+            if (outcomes != null) {
+                outcomes.ranNested(spec, reply);
+            }
             if (wasOpen) {
                 // Not after an exception, which may leave shared structures inconsistent.
                 keys.readers().admitOtherDatabases(DatabaseIds.ownerOf(database));

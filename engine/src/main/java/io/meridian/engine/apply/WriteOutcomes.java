@@ -2,6 +2,7 @@
 package io.meridian.engine.apply;
 
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.Spec;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.report.ScriptReport;
 import java.util.ArrayList;
@@ -14,9 +15,11 @@ public final class WriteOutcomes {
      * The outcome of one command or transaction.
      *
      * @param hasPartialFailure whether a script in it failed after writing, which keeps those writes
+     * @param hasBarrier whether a script or transaction in it ran a command such as FLUSHALL
      * @param published what it has published to the queue, in order
      */
-    public record Outcome(Reply reply, boolean hasPartialFailure, List<Publication.Result> published) {
+    public record Outcome(
+            Reply reply, boolean hasPartialFailure, boolean hasBarrier, List<Publication.Result> published) {
         /** Whether a single command certainly changed no key. */
         public boolean isRefused() {
             return isRefusal(reply);
@@ -37,6 +40,7 @@ public final class WriteOutcomes {
     private final List<Outcome> outcomes = new ArrayList<>();
     private long succeeded;
     private boolean hasPartialFailure;
+    private boolean hasBarrier;
 
     WriteOutcomes() {}
 
@@ -52,9 +56,16 @@ public final class WriteOutcomes {
         return reply;
     }
 
+    /** Records a write of a script or transaction. */
+    void ranNested(Spec spec, Reply reply) {
+        hasBarrier |= spec.isClientBarrier() && !isFailure(reply);
+    }
+
     void endItem(Reply reply, List<Publication.Result> published) {
-        outcomes.add(new Outcome(ScriptReport.removedFrom(reply), hasPartialFailure, List.copyOf(published)));
+        outcomes.add(
+                new Outcome(ScriptReport.removedFrom(reply), hasPartialFailure, hasBarrier, List.copyOf(published)));
         hasPartialFailure = false;
+        hasBarrier = false;
     }
 
     List<Outcome> all() {

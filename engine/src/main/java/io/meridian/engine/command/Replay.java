@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * What {@code admin replay-lost} does with a write that a failover has lost (ADR 0072). Every write that is internal or
- * names no key declares it, with {@link Command#onReplay}.
+ * names no key declares it, with {@link Command#onReplay}. Of several commands in one write, the later constant wins.
  */
 public enum Replay {
     /** Runs again, on the current data. */

@@ -215,6 +215,11 @@ public final class Spec {
         return lacksReplay() ? Replay.BARRIER : Replay.REPLAYED;
     }
 
+    /** Whether it is a client's command that is a {@link Replay#BARRIER}; that never depends on its arguments. */
+    public boolean isClientBarrier() {
+        return !has(Flag.FROM_NODES) && replayOf(new Args()) == Replay.BARRIER;
+    }
+
     /** Whether the row must declare its {@link Replay} and does not. A client's write to named keys need not. */
     boolean lacksReplay() {
         return replay == null && has(Flag.WRITE) && (has(Flag.FROM_NODES) || keys.isEmpty());

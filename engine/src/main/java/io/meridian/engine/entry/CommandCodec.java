@@ -81,11 +81,23 @@ public final class CommandCodec {
         return in.varint() - 1;
     }
 
-    /** An encoded item from its kind on. */
-    public static Bytes withoutProvenance(Bytes item) {
+    /** The {@link Provenance#tokenGeneration} of an encoded item. */
+    public static long tokenGenerationOf(Bytes item) {
+        ByteReader in = new ByteReader(item);
+        return item.isEmpty() || in.u8() != PROVENANCE ? Provenance.NONE : in.varint() - 1;
+    }
+
+    /** An encoded item whose provenance, if any, has only its token's generation. */
+    public static Bytes withoutSignature(Bytes item) {
+        if (signedSecondsOf(item) == Provenance.NONE) {
+            return item;
+        }
         ByteReader in = new ByteReader(item);
         var _ = readKind(in);
-        return Bytes.of(in.array(), in.at() - 1, in.remaining() + 1);
+        ByteWriter out = new ByteWriter(item.length());
+        writeProvenance(out, new Provenance(tokenGenerationOf(item), Provenance.NONE));
+        out.raw(in.array(), in.at() - 1, in.remaining() + 1);
+        return out.toBytes();
     }
 
     static void writeCommand(ByteWriter out, int database, int number, Args args) {

@@ -38,6 +38,11 @@ public record CopiedKeys(Map<Bytes, Long> indexByPrefix) {
         return indexByPrefix.values().stream().min(Long::compare).orElse(0L);
     }
 
+    /** The last entry whose writes survive for some keys; 0 for none. */
+    long indexOfAny() {
+        return indexByPrefix.values().stream().max(Long::compare).orElse(0L);
+    }
+
     /** Encodes as {@code hex:index,hex:index}. */
     String encoded() {
         return indexByPrefix.entrySet().stream()

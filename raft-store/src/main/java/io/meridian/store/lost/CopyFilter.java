@@ -4,11 +4,12 @@ package io.meridian.store.lost;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Transaction;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,14 +17,12 @@ import java.util.Optional;
  * Removes from one database's lost writes whatever a move has copied. Pass it the writes in log order. Not thread-safe.
  *
  * <p>A command with both copied and lost keys keeps the lost ones if it treats each key independently. Any other such
- * command stays intact for the operator to judge: a replay refuses it while its keys are in several groups.
+ * command stays intact, and makes its write {@link Replay#MANUAL}: a replay would apply the copied part twice.
  */
 final class CopyFilter {
     private final CopiedKeys copied;
     private final CommandTable commands;
-    // A replayed flush also empties the new group, so the writes after it are needed again.
-    private final BitSet flushedNumbers = new BitSet();
-    private boolean isAllFlushed;
+    private boolean isPartlyCopied;
 
     CopyFilter(CopiedKeys copied, CommandTable commands) {
         this.copied = copied;
@@ -40,14 +39,9 @@ final class CopyFilter {
             return write;
         }
         List<Transaction.Step> lost = new ArrayList<>();
+        isPartlyCopied = false;
         write.commands().forEach(command -> remainderOf(command, index).ifPresent(lost::add));
-        Transaction original = write.content();
-        return new LostWrite(
-                write.id(),
-                write.item(),
-                write.database(),
-                new Transaction(original.watches(), lost, original.idempotencyKey()),
-                write.isTransaction());
+        return write.with(lost).finding(isPartlyCopied ? Replay.MANUAL : Replay.REPLAYED);
     }
 
     private Optional<Transaction.Queued> remainderOf(Transaction.Queued command, long index) {
@@ -56,16 +50,13 @@ final class CopyFilter {
         List<Integer> keys = new ArrayList<>();
         RequestPolicy.forEachKey(spec, line, keys::add);
         if (keys.isEmpty()) {
-            if (index <= (spec.requestPolicy().coversAllKeys() ? copied.indexOfAll() : copied.indexOf(Bytes.EMPTY))) {
+            // A script that declares no key may have written any.
+            boolean isScript = spec.has(Flag.RUNS_COMMANDS);
+            boolean coversAll = isScript || spec.requestPolicy().coversAllKeys();
+            if (index <= (coversAll ? copied.indexOfAll() : copied.indexOf(Bytes.EMPTY))) {
                 return Optional.empty();
             }
-            isAllFlushed |= spec.name().equals("FLUSHALL");
-            if (spec.name().equals("FLUSHDB")) {
-                flushedNumbers.set(command.number());
-            }
-            return Optional.of(command);
-        }
-        if (isAllFlushed || flushedNumbers.get(command.number())) {
+            isPartlyCopied |= isScript && index <= copied.indexOfAny();
             return Optional.of(command);
         }
         List<Integer> lostKeys = keys.stream()
@@ -76,6 +67,7 @@ final class CopyFilter {
         }
         boolean hasValues = spec.name().equals("MSET");
         if (lostKeys.size() == keys.size() || !(hasValues || spec.requestPolicy() == RequestPolicy.KEYS_SUM)) {
+            isPartlyCopied |= lostKeys.size() < keys.size();
             return Optional.of(command);
         }
         List<Bytes> args = new ArrayList<>(List.of(line.bytesAt(0)));

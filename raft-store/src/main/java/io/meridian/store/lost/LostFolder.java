@@ -4,6 +4,7 @@ package io.meridian.store.lost;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Replay;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -127,17 +129,26 @@ public record LostFolder(Path path) {
      * a folder.
      */
     public <E extends Exception> void read(CommandTable commands, Visitor<E> visitor) throws IOException, E {
-        read(Refusals.read(path), moves(), commands, visitor);
+        read(Refusals.read(path), Baselines.read(path), moves(), commands, visitor);
     }
 
     private <E extends Exception> void read(
-            Optional<Refusals> refusals, Map<Integer, LostMoves> moves, CommandTable commands, Visitor<E> visitor)
+            Optional<Refusals> refusals,
+            Optional<Baselines> baselines,
+            Map<Integer, LostMoves> moves,
+            CommandTable commands,
+            Visitor<E> visitor)
             throws IOException, E {
         UnaryOperator<LostWrite> withoutRefused = refusals.map(Refusals::filter).orElse(UnaryOperator.identity());
         Map<Integer, CopyFilter> filters = new TreeMap<>();
         moves.forEach((database, own) -> filters.put(database, new CopyFilter(own.copied(), commands)));
+        BitSet flushing = baselines.map(Baselines::flushing).orElseGet(BitSet::new);
+        int[] next = {0};
         this.<E>readLogged(commands, (logged, index) -> {
-            LostWrite write = withoutRefused.apply(logged);
+            LostWrite write = withoutRefused
+                    .apply(logged)
+                    .finding(flushing.get(next[0]++) ? Replay.BARRIER : Replay.REPLAYED)
+                    .withoutIgnored(commands);
             if (logged.isErased()) {
                 visitor.visit(logged, false);
                 return;
@@ -219,7 +230,12 @@ public record LostFolder(Path path) {
 
     /** Whether {@link #checkOutcomes} has run. */
     public boolean areOutcomesChecked() {
-        return Files.exists(path.resolve(Refusals.NAME));
+        return Files.exists(path.resolve(Refusals.NAME)) && Files.exists(path.resolve(Baselines.NAME));
+    }
+
+    /** By database; empty until {@link #checkOutcomes} has run. */
+    public Map<Integer, Baseline> baselines() throws IOException {
+        return Baselines.read(path).map(Baselines::byDatabase).orElse(Map.of());
     }
 
     /** Whether the folder should have the old replica but does not, as happens briefly after it is written. */
@@ -228,21 +244,25 @@ public record LostFolder(Path path) {
     }
 
     /**
-     * Finds the commands that the old group refused, unless all outcomes are known, and rewrites the {@code .resp}
-     * files without them. May take as long as starting the old replica.
+     * Finds the commands that the old group refused and the {@link #baselines}, unless all are known, and rewrites the
+     * {@code .resp} files accordingly. May take as long as starting the old replica.
      *
      * @param hasMemory whether the heap can hold the old replica's state at this size; called as the state grows
      * @return a warning for the operator if some outcomes are unknown
      */
     public Optional<String> checkOutcomes(CommandTable commands, LongPredicate hasMemory) throws IOException {
         Refusals best = Refusals.read(path).orElse(null);
-        if (best == null || best.unknown() > 0) {
-            Refusals found = findRefusals(commands, hasMemory);
-            if (best == null || found.unknown() < best.unknown()) {
+        Baselines baselines = Baselines.read(path).orElse(null);
+        if (best == null || baselines == null || best.unknown() > 0) {
+            Findings found = find(commands, hasMemory);
+            if (best == null || found.refusals().unknown() < best.unknown()) {
+                best = found.refusals();
                 save(found, commands);
-                best = found;
             } else {
-                best = best.because(found.whyUnknown());
+                if (baselines == null || found.baselines().known() > baselines.known()) {
+                    save(new Findings(best, found.baselines()), commands);
+                }
+                best = best.because(found.refusals().whyUnknown());
             }
         }
         return best.unknown() == 0
@@ -253,6 +273,8 @@ public record LostFolder(Path path) {
                         + warningOfUntraced(best.untraced()));
     }
 
+    private record Findings(Refusals refusals, Baselines baselines) {}
+
     private static String warningOfUntraced(long messages) {
         return messages == 0
                 ? ""
@@ -262,11 +284,11 @@ public record LostFolder(Path path) {
     }
 
     /** A node exits when its heap is exhausted, so a check that did not finish must not be repeated at each start. */
-    private Refusals findRefusals(CommandTable commands, LongPredicate hasMemory) throws IOException {
+    private Findings find(CommandTable commands, LongPredicate hasMemory) throws IOException {
         Path marker = path.resolve(CHECKING);
         if (Files.exists(marker)) {
-            Refusals found = scan(commands, _ -> false);
-            return found.because(describeExit(marker));
+            Findings found = scan(commands, _ -> false);
+            return new Findings(found.refusals().because(describeExit(marker)), found.baselines());
         }
         Files.createFile(marker);
         try {
@@ -276,7 +298,8 @@ public record LostFolder(Path path) {
         }
     }
 
-    private Refusals scan(CommandTable commands, LongPredicate hasMemory) throws IOException {
+    private Findings scan(CommandTable commands, LongPredicate hasMemory) throws IOException {
+        BaselineScan baselines = new BaselineScan(path.resolve(REPLICA), commands);
         try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
             RefusalScan scan = new RefusalScan();
             CancelScan cancels = new CancelScan();
@@ -285,12 +308,13 @@ public record LostFolder(Path path) {
                 Optional<Outcome> outcome = replica.outcomeOf(write, index);
                 scan.add(write, outcome);
                 cancels.add(write, outcome);
+                baselines.add(write, index, outcome, replica.state());
             });
-            return cancels.addTo(scan.finish(replica.whyUnknown()));
+            return new Findings(cancels.addTo(scan.finish(replica.whyUnknown())), baselines.finish());
         }
     }
 
-    private void save(Refusals refusals, CommandTable commands) throws IOException {
+    private void save(Findings found, CommandTable commands) throws IOException {
         // The files of version 0.1 stay unchanged, because they identify where in the log the lost writes start.
         if (!isRespOnly()) {
             Map<Integer, LostMoves> moves = moves();
@@ -305,7 +329,12 @@ public record LostFolder(Path path) {
                 }
             }
             try (PipeFiles pipes = new PipeFiles(path, commands)) {
-                read(Optional.of(refusals), moves, commands, (write, _) -> pipes.add(write));
+                read(
+                        Optional.of(found.refusals()),
+                        Optional.of(found.baselines()),
+                        moves,
+                        commands,
+                        (write, _) -> pipes.add(write));
                 pipes.finish(withheld);
             }
             for (Path file : outdated) {
@@ -314,7 +343,8 @@ public record LostFolder(Path path) {
             Folders.sync(path);
         }
         // Written last, so that a crash repeats the whole step.
-        refusals.write(path);
+        found.baselines().write(path);
+        found.refusals().write(path);
     }
 
     private List<Path> uncheckedFilesOf(int database) {
@@ -342,7 +372,7 @@ public record LostFolder(Path path) {
         }
         moves.put(database, before.with(copied));
         try (PipeFiles pipes = new PipeFiles(path, commands)) {
-            read(Refusals.read(path), moves, commands, (write, _) -> {
+            read(Refusals.read(path), Baselines.read(path), moves, commands, (write, _) -> {
                 if (write.database() == database) {
                     pipes.add(write);
                 }

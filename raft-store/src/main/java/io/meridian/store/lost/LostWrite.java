@@ -6,6 +6,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
@@ -15,9 +16,13 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.queue.LostOperations;
 import io.meridian.engine.family.topic.LostTopicOperations;
 import io.meridian.engine.report.ReportRequest;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One command or transaction of a log.
@@ -26,9 +31,17 @@ import java.util.stream.IntStream;
  * @param item its encoding in the log
  * @param content the transaction; a single command is wrapped in one
  * @param isTransaction false for a single command
+ * @param found what a check has found beyond the declarations of its commands; see {@link #replay}
  */
-public record LostWrite(Id id, Bytes item, int database, Transaction content, boolean isTransaction) {
+public record LostWrite(Id id, Bytes item, int database, Transaction content, boolean isTransaction, Replay found) {
     private static final String ERASED = "erased";
+
+    /** Starts the argument of the ECHO that stands for an internal barrier, which no version may ever replay. */
+    private static final String BARRIER = "barrier: ";
+
+    LostWrite(Id id, Bytes item, int database, Transaction content, boolean isTransaction) {
+        this(id, item, database, content, isTransaction, Replay.REPLAYED);
+    }
 
     /** The origin and sequence of a write's batch, and its position in that batch. */
     public record Id(long origin, long sequence, int position) {}
@@ -71,8 +84,65 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
         return read(id, new ByteReader(batch.bytes().toBytes()));
     }
 
+    /** The strictest of what its commands declare and of what a check has found. */
+    public Replay replay(CommandTable table) {
+        return internalBarrier().isPresent()
+                ? Replay.BARRIER
+                : Stream.concat(Stream.of(found), commands().stream().map(command -> replayOf(command.args(), table)))
+                        .max(Comparator.naturalOrder())
+                        .orElseThrow();
+    }
+
+    private static Replay replayOf(Args line, CommandTable table) {
+        return table.requireAgain(line).spec().replayOf(line);
+    }
+
+    /** The same write with a finding, unless it has a stricter one. */
+    LostWrite finding(Replay more) {
+        return new LostWrite(id, item, database, content, isTransaction, Collections.max(List.of(found, more)));
+    }
+
+    /** The same write with other commands. */
+    LostWrite with(List<Transaction.Step> steps) {
+        Transaction changed = new Transaction(content.watches(), steps, content.idempotencyKey());
+        return new LostWrite(id, item, database, changed, isTransaction, found);
+    }
+
+    /** The write without its ignored commands; if it had no others, it is {@link Replay#IGNORED} itself. */
+    LostWrite withoutIgnored(CommandTable table) {
+        List<Transaction.Step> steps = new ArrayList<>(content.commands());
+        if (!steps.removeIf(step ->
+                step instanceof Transaction.Queued command && replayOf(command.args(), table) == Replay.IGNORED)) {
+            return this;
+        }
+        LostWrite rest = with(steps);
+        return rest.commands().isEmpty() ? rest.finding(Replay.IGNORED) : rest;
+    }
+
+    /** Whether it has an internal command that is a barrier, such as a step of a restore. */
+    boolean hasInternalBarrier(CommandTable table) {
+        return commands().stream()
+                .map(Transaction.Queued::args)
+                .anyMatch(line -> table.requireAgain(line).spec().has(Flag.FROM_NODES)
+                        && replayOf(line, table) == Replay.BARRIER);
+    }
+
+    /** The name of the internal barrier for which {@link #withSubstitutes} has kept this write, if any. */
+    public Optional<String> internalBarrier() {
+        return content.commands().size() == 1
+                        && content.commands().getFirst() instanceof Transaction.Queued(int _, Args line)
+                        && line.isWord(0, "ECHO")
+                        && line.textAt(1).startsWith(BARRIER)
+                ? Optional.of(line.textAt(1).substring(BARRIER.length()))
+                : Optional.empty();
+    }
+
     /** The write as it is kept for replay; see {@link LostOperations} and {@link LostTopicOperations}. */
-    LostWrite withSubstitutes() {
+    LostWrite withSubstitutes(CommandTable table) {
+        if (hasInternalBarrier(table)) {
+            String name = table.requireAgain(commands().getLast().args()).spec().name();
+            return encoded(List.of(new Transaction.Queued(0, Args.of("ECHO", BARRIER + name))));
+        }
         if (commands().stream()
                 .map(Transaction.Queued::args)
                 .noneMatch(line -> LostOperations.isOperation(line) || LostTopicOperations.isOperation(line))) {
@@ -82,6 +152,10 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
                 .<Transaction.Step>flatMap(command -> substitutesFor(command.args()).stream()
                         .map(line -> new Transaction.Queued(command.number(), line)))
                 .toList();
+        return encoded(steps);
+    }
+
+    private LostWrite encoded(List<Transaction.Step> steps) {
         CommandBatch batch = new CommandBatch(id.origin(), id.sequence());
         batch.transaction(database, new Transaction(List.of(), steps, content.idempotencyKey()), false);
         return read(id, new ByteReader(batch.bytes().toBytes()));
@@ -119,12 +193,12 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
         return CommandCodec.signedSecondsOf(item) != Provenance.NONE;
     }
 
-    /** The write without its provenance, unless it has a signature that was created after this time. */
+    /** The write without its signature, unless that was created after this time. */
     LostWrite signedOnlyAfter(long seconds) {
         if (CommandCodec.signedSecondsOf(item) > seconds) {
             return this;
         }
-        return new LostWrite(id, CommandCodec.withoutProvenance(item), database, content, isTransaction);
+        return new LostWrite(id, CommandCodec.withoutSignature(item), database, content, isTransaction);
     }
 
     /** Whether it has a script or an import from a user with limited rights, which RESP cannot carry. */
@@ -147,9 +221,14 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
                                 command -> isFromClient(command.args(), table) || isReplayedOperation(command.args()));
     }
 
-    /** Whether a Redis client can send it again. It cannot send rights, or operations of the queue and of topics. */
+    /** Whether a Redis client may send it again. It cannot send rights, or operations of the queue and of topics. */
     public boolean canBePiped(CommandTable table) {
-        return !carriesRights(table) && commands().stream().noneMatch(command -> isReplayedOperation(command.args()));
+        return replay(table) == Replay.REPLAYED && !carriesRights(table) && !hasOperation();
+    }
+
+    /** Whether it carries an operation of the queue or of topics. */
+    boolean hasOperation() {
+        return commands().stream().anyMatch(command -> isReplayedOperation(command.args()));
     }
 
     /** Whether a client sent the command in this form; one refused for lack of memory has lost its arguments. */

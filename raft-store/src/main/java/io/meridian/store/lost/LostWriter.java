@@ -79,7 +79,7 @@ public final class LostWriter implements Closeable {
 
     private void add(Bytes entry, long index) throws IOException {
         for (LostWrite logged : scan.next(entry)) {
-            LostWrite write = logged.signedOnlyAfter(refusedUntilSeconds).withSubstitutes();
+            LostWrite write = logged.signedOnlyAfter(refusedUntilSeconds).withSubstitutes(commands);
             for (Transaction.Queued command : write.commands()) {
                 if (withoutMoves != null && LostMoves.isStep(command.args())) {
                     moves.put(

@@ -84,6 +84,11 @@ final class OldReplica implements Closeable {
         return last;
     }
 
+    /** The state after the last {@link #outcomeOf}, or at a later snapshot; empty if it is unknown. */
+    Optional<GroupState> state() {
+        return Optional.ofNullable(state);
+    }
+
     String whyUnknown() {
         return whyUnknown;
     }

@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Replay;
 import io.meridian.engine.entry.Transaction;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +33,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Scripts of users with limited rights are omitted, because they would run with the operator's rights. Requests to
  * the queue's HTTP API and to topics are omitted too. A request keeps its idempotency key. Transactions with WATCH go
  * into a second file, since whether they ran depended on a state that is gone. Signed requests that the group may have
- * run too go into a third.
+ * run too go into a third. Writes that are never replayed, such as a flush or a grant, go into a file for reading.
  */
 final class PipeFiles implements Closeable {
     static final String SUFFIX = ".resp";
     /** A group may have thousands of databases. */
     private static final int OPEN_FILES_MAX = 128;
 
+    private static final String HELD = ".held";
     private static final String PARTIAL = ".tmp";
 
     /** Appended to the name of a file that may have writes which a move has copied, or refused scripts. */
@@ -46,6 +49,7 @@ final class PipeFiles implements Closeable {
     private final Path folder;
     private final CommandTable commands;
     private final Map<String, CommandFile> files = new TreeMap<>();
+    private final Set<Integer> databases = new TreeSet<>();
     // Least recently used first.
     private final SequencedSet<CommandFile> open = new LinkedHashSet<>();
 
@@ -71,10 +75,23 @@ final class PipeFiles implements Closeable {
             return;
         }
         // Created even if it stays empty, to show that the database has lost writes.
-        CommandFile file = file(nameOf(write));
-        if (write.commands().isEmpty() || !write.canBePiped(commands)) {
+        CommandFile file = file(nameOf(write) + SUFFIX);
+        databases.add(write.database());
+        if (write.commands().isEmpty() || write.hasOperation()) {
             return;
         }
+        if (write.replay(commands) != Replay.REPLAYED) {
+            append(write, file(heldFileOf(write.database())));
+        } else if (write.canBePiped(commands)) {
+            append(write, file);
+        }
+    }
+
+    private static String heldFileOf(int database) {
+        return "database-" + database + HELD;
+    }
+
+    private void append(LostWrite write, CommandFile file) throws IOException {
         List<Transaction.Queued> lines = write.commands();
         // In a transaction a blocking command does not wait, as it did not in the log.
         boolean isTransaction = write.isTransaction()
@@ -100,7 +117,7 @@ final class PipeFiles implements Closeable {
     }
 
     private CommandFile file(String name) throws IOException {
-        CommandFile file = files.computeIfAbsent(name, _ -> new CommandFile(folder.resolve(name + SUFFIX + PARTIAL)));
+        CommandFile file = files.computeIfAbsent(name, _ -> new CommandFile(folder.resolve(name + PARTIAL)));
         open.addLast(file);
         if (open.size() > OPEN_FILES_MAX) {
             open.removeFirst().close();
@@ -119,11 +136,16 @@ final class PipeFiles implements Closeable {
                 .collect(Collectors.toSet());
         for (Map.Entry<String, CommandFile> file : files.entrySet()) {
             file.getValue().sync();
-            String name = file.getKey() + SUFFIX;
+            String name = file.getKey();
             Files.move(
                     folder.resolve(name + PARTIAL),
                     folder.resolve(withheld.contains(name) ? name + UNCHECKED : name),
                     StandardCopyOption.ATOMIC_MOVE);
+        }
+        for (int database : databases) {
+            if (!files.containsKey(heldFileOf(database))) {
+                Files.deleteIfExists(folder.resolve(heldFileOf(database)));
+            }
         }
     }
 

@@ -201,23 +201,26 @@ final class LostFolderTest {
         String all = Files.readString(folder.resolve("database-0.resp.unchecked"));
 
         lost.recordCopied(0, new CopiedKeys(Map.of(Bytes.of("p:"), 6L, Bytes.of("p:own:"), 0L)), AllCommands.TABLE);
-        assertThat(file).hasContent(resp("MULTI", "INCR q", "EXEC", "DEL q p:own:a", "EVAL s 2 p:n q", "INCR p:late"));
+        assertThat(file).hasContent(resp("MULTI", "INCR q", "EXEC", "DEL q p:own:a", "INCR p:late"));
+        assertThat(folder.resolve("database-0.held")).hasContent(resp("EVAL s 2 p:n q"));
         assertThat(read()).extracting(write -> write.commands().size()).containsExactly(0, 1, 1, 0, 1, 1);
 
         lost.recordCopied(0, CopiedKeys.NONE, AllCommands.TABLE);
         assertThat(file).hasContent(all);
+        assertThat(folder.resolve("database-0.held")).doesNotExist();
     }
 
     @Test
-    void aFlushIsOmittedOnlyIfAllKeysWereCopiedAndOtherwiseLaterWritesStay() throws IOException {
+    void aFlushIsABarrierUnlessAllKeysWereCopiedAndBringsNoCopiedWriteBack() throws IOException {
         writeLog(line("INCR p:before"), line("FLUSHALL"), line("INCR p:after"));
         LostFolder lost = new LostFolder(folder);
 
         lost.recordCopied(0, new CopiedKeys(Map.of(Bytes.of("p:"), 4L)), AllCommands.TABLE);
-        assertThat(folder.resolve("database-0.resp")).hasContent(resp("FLUSHALL", "INCR p:after"));
+        assertThat(folder.resolve("database-0.resp")).isEmptyFile();
+        assertThat(folder.resolve("database-0.held")).hasContent(resp("FLUSHALL"));
 
         lost.recordCopied(0, new CopiedKeys(Map.of(Bytes.EMPTY, 4L)), AllCommands.TABLE);
-        assertThat(folder.resolve("database-0.resp")).isEmptyFile();
+        assertThat(folder.resolve("database-0.held")).doesNotExist();
     }
 
     @Test

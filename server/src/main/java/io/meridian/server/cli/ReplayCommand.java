@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
         description = "Applies the writes that a failover lost and this node kept, each with its user's "
                 + "permissions and its idempotency key.",
         mixinStandardHelpOptions = true,
-        footer = {"", "Safe to repeat: it resumes where it stopped. Exits with 69 if writes are still pending."})
+        footer = {
+            "",
+            "Safe to repeat: it resumes where it stopped. Exits with 69 if writes have failed, are held back or are pending."
+        })
 final class ReplayCommand extends OperationCommand.Mutating {
     @Option(names = "--folder", paramLabel = "NAME", description = "Only this folder of the node's store/lost.")
     private @Nullable String folder;
@@ -35,6 +38,12 @@ final class ReplayCommand extends OperationCommand.Mutating {
             names = "--include-signed",
             description = "Also replays signed requests that the other side of a partition may have run too.")
     private boolean withSigned;
+
+    @Option(
+            names = "--include",
+            paramLabel = "REASON[,REASON]",
+            description = "Also replays the writes of one --database that are held back for these reasons.")
+    private @Nullable String included;
 
     @Option(
             names = "--after-pipe",
@@ -61,6 +70,9 @@ final class ReplayCommand extends OperationCommand.Mutating {
         }
         if (withSigned) {
             all.add(new Parameter("signed", ""));
+        }
+        if (included != null) {
+            all.add(new Parameter("include", included));
         }
         if (isAfterPipe) {
             all.add(new Parameter("after-pipe", ""));

@@ -3,6 +3,7 @@ package io.meridian.server.node;
 
 import io.meridian.control.backup.Backups;
 import io.meridian.control.backup.database.DatabaseBackups;
+import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.controller.Discovery;
 import io.meridian.control.controller.MetadataClient;
 import io.meridian.control.controller.MetadataLoader;
@@ -20,6 +21,7 @@ import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Operators;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.replay.ReplayOperation;
+import io.meridian.control.replay.SurvivingHistory;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
@@ -385,6 +387,12 @@ public final class Node implements AutoCloseable {
                                 serving.router()::credentials,
                                 serving.router().layouts())
                         .addTo(operations));
+        doctor.check("verifications", verifications::findings);
+        observability.addChecks(serving, config, certificates);
+        DatabaseBackups databaseBackups = serving.catalog().startBackups(config, serving.store(), shared.wall());
+        started("backups of databases", databaseBackups);
+        doctor.check("backups of databases", databaseBackups::findings);
+        DatabaseRecords records = serving.catalog().databases().records();
         started(
                 "replays",
                 new ReplayOperation(
@@ -392,16 +400,14 @@ public final class Node implements AutoCloseable {
                                 serving.store(),
                                 serving.router().catalog(),
                                 serving.router(),
-                                serving.metadata().moves())
-                        .erasingDeleted(
-                                serving.catalog().records(),
-                                serving.catalog().databases().records())
+                                serving.metadata().moves(),
+                                new SurvivingHistory(
+                                        serving.catalog().groups(),
+                                        serving.catalog().records(),
+                                        id -> records.find(id).flatMap(databaseBackups::lastRestore),
+                                        shared.wall()))
+                        .erasingDeleted(serving.catalog().records(), records)
                         .addTo(operations));
-        doctor.check("verifications", verifications::findings);
-        observability.addChecks(serving, config, certificates);
-        DatabaseBackups databaseBackups = serving.catalog().startBackups(config, serving.store(), shared.wall());
-        started("backups of databases", databaseBackups);
-        doctor.check("backups of databases", databaseBackups::findings);
         serving.catalog().start(operations, doctor);
         serving.addCatalogChecks(health);
         doctor.check("placements", serving.placement().controller()::findings);

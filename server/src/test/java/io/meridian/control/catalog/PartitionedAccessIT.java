@@ -147,7 +147,7 @@ final class PartitionedAccessIT {
                     "the old leader has set its replica aside", () -> Files.isDirectory(LostFolder.parentIn(store)));
             cluster.awaitServing();
 
-            String report = operator.runUntilDone("ap-1", "replay-lost?run=1");
+            String report = operator.runUntilIncomplete("ap-1", "replay-lost?run=1");
 
             try (Client client = tenants.client("eu-1", tenant)) {
                 assertThat(client.run("MGET early both unsigned")).isEqualTo("[1, 1, 1]");

@@ -129,13 +129,13 @@ final class ReplayLostIT {
     @Order(3)
     void replayHonoursPermissionsAndIdempotencyKeysOnEveryRun() throws IOException {
         String once = "[1, 100, 1, 600, keep, (nil), v, (nil)]";
-        assertThat(replay("")).contains("1 transactions with WATCH");
+        assertThat(replayInPart("")).contains("1 transactions with WATCH");
         assertThat(state()).isEqualTo(once);
 
-        assertThat(replay("")).contains("replayed 0 writes");
+        assertThat(replayInPart("")).contains("replayed 0 writes");
         // Simulate a crash before progress was recorded, or a replay from another node.
         Files.delete(lost.resolve("replayed"));
-        assertThat(replay("")).contains("the first error was at write 6 (EVAL)", "replayed 607 writes");
+        assertThat(replayInPart("")).contains("the first error was at write 6 (EVAL)", "replayed 607 writes");
         assertThat(state()).isEqualTo(once);
     }
 
@@ -160,8 +160,8 @@ final class ReplayLostIT {
         assertThat(state()).isEqualTo("[1, 100, 1, 1200, keep, (nil), v, 1]");
 
         Files.delete(lost.resolve("replayed"));
-        assertThat(replay("&after-pipe")).contains("replayed 2 writes");
-        assertThat(replay("")).contains("replayed 0 writes");
+        assertThat(replayInPart("&after-pipe")).contains("replayed 2 writes");
+        assertThat(replayInPart("")).contains("replayed 0 writes");
     }
 
     private static byte[] bytes(String text) {
@@ -170,6 +170,10 @@ final class ReplayLostIT {
 
     private String replay(String options) {
         return operator.runUntilDone("ap-1", "replay-lost?run=" + UUID.randomUUID() + options);
+    }
+
+    private String replayInPart(String options) {
+        return operator.runUntilIncomplete("ap-1", "replay-lost?run=" + UUID.randomUUID() + options);
     }
 
     private String state() {

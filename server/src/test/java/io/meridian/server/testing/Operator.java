@@ -40,6 +40,18 @@ public final class Operator implements AutoCloseable {
         return last.get().body();
     }
 
+    /** Polls an operation until it ends, which it must do as incomplete, and returns its report. */
+    public String runUntilIncomplete(String node, String operation) {
+        AtomicReference<HttpResponse<String>> last = new AtomicReference<>(post(node, operation));
+        Await.until(
+                () -> operation + " ends; last response: " + last.get().body(),
+                () -> last.get().statusCode() == 200
+                        || last.get().statusCode() == 424
+                        || last.updateAndGet(_ -> retry(node, operation)).statusCode() == 424);
+        assertThat(last.get().statusCode()).as(last.get().body()).isEqualTo(424);
+        return last.get().body();
+    }
+
     private HttpResponse<String> retry(String node, String operation) {
         // Pause as the CLI does, because every attempt queries all nodes.
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.replay;
+
+import io.meridian.metadata.Catalog;
+import io.meridian.store.lost.LostFolder;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Decides which writes of one folder a replay holds back. Not thread-safe; its methods throw ControlException. */
+final class FolderHolds {
+    private final LostFolder folder;
+    private final SurvivingHistory.Since history;
+    private final CopyCheck copies;
+    private final Catalog catalog;
+    private final Map<Integer, Set<Hold>> byDatabase = new HashMap<>();
+    private final Map<Integer, Long> lastBarriers = new HashMap<>();
+
+    FolderHolds(LostFolder folder, SurvivingHistory history, CopyCheck copies, Catalog catalog) throws IOException {
+        this.folder = folder;
+        this.history = history.since(folder);
+        this.copies = copies;
+        this.catalog = catalog;
+    }
+
+    /** Records a barrier at a 1-based position among its database's writes. Pass all of them first, in order. */
+    void addBarrier(int database, long position) {
+        lastBarriers.put(database, position);
+    }
+
+    /** The reasons to hold back the write at a position. */
+    Set<Hold> of(int database, long position) {
+        Set<Hold> holds = EnumSet.noneOf(Hold.class);
+        holds.addAll(byDatabase.computeIfAbsent(database, this::find));
+        long barrier = Math.max(
+                lastBarriers.getOrDefault(database, -1L),
+                history.baselineOf(database).writesBeforeRestore());
+        if (barrier >= 0) {
+            holds.add(position <= barrier ? Hold.BEFORE_BARRIER : Hold.AFTER_BARRIER);
+        }
+        return holds;
+    }
+
+    private Set<Hold> find(int id) {
+        Set<Hold> holds = EnumSet.noneOf(Hold.class);
+        catalog.find(id).ifPresent(database -> {
+            holds.addAll(history.recordedHolds(database));
+            if (history.hasOtherRestoreInGroup(database)) {
+                holds.add(Hold.OTHER_RESTORE);
+            }
+            if (copies.isInDoubt(folder, database)) {
+                holds.add(Hold.MOVED);
+            }
+        });
+        return holds;
+    }
+
+    /** Call before each batch. It stops a replay for which a new reason has come up. */
+    void beforeBatch(int id) throws ReplayStoppedException {
+        history.recordReplay();
+        for (Hold hold : catalog.find(id).map(history::recordedHolds).orElse(Set.of())) {
+            if (!byDatabase.getOrDefault(id, Set.of()).contains(hold)) {
+                throw new ReplayStoppedException("the remaining writes are held back: " + hold.reason());
+            }
+        }
+    }
+}

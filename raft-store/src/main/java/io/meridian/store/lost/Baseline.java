@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.lost;
+
+/**
+ * A database's state in the old group at its first lost write. A replay compares it with the current state.
+ *
+ * @param incarnation the group's; 0 if the old state is unknown
+ * @param restoreId that of the last restore that the group had begun; 0 for none, or if it is unknown
+ * @param tokenGeneration the oldest that a lost write can have used
+ * @param writesBeforeRestore how many of the database's writes precede the last step of a restore in the old log; -1
+ *     if there is no such step, or if {@code restoreId} accounts for it
+ */
+public record Baseline(long incarnation, long restoreId, long tokenGeneration, long writesBeforeRestore) {
+    /** Differs from the state of every database that has ever had a restore or a rotation. */
+    public static final Baseline UNKNOWN = new Baseline(0, 0, 0, -1);
+}

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.meridian.control.records.RecordStore;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.Operator;
+import io.meridian.store.lost.LostFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Region us accepts writes that za misses, is failed over, and returns. Each test replays one database. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+final class HeldWritesIT {
+    private static final String PASSWORD = "p".repeat(40);
+
+    private LocalCluster cluster;
+    private Operator operator;
+    private Path lost;
+    private BackedUpDatabase repaired;
+    private String repairedFrom;
+    private BackedUpDatabase restoredLater;
+    private String restoredLaterFrom;
+    private BackedUpDatabase restoredEarlier;
+    private BackedUpDatabase rotated;
+    private BackedUpDatabase flushed;
+    private BackedUpDatabase scripted;
+    private BackedUpDatabase granted;
+    private BackedUpDatabase twice;
+
+    @BeforeAll
+    void loseWrites(@TempDir Path folder) throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("us", "za"), 1, 0, "")
+                .with(ManagementClient.SETTINGS.substring(ManagementClient.SETTINGS.indexOf("management:")))
+                .with("raft: {election: 700ms}")
+                .with("backup: {folder: " + Files.createDirectory(folder.resolve("backups")) + "}");
+        cluster = LocalCluster.start(plan, folder);
+        operator = new Operator(cluster);
+        createDatabases();
+        cluster.kill("za-1");
+
+        repaired.run("us-1", "DEL a", "FLUSHALL");
+        repaired.restore(repairedFrom);
+        repaired.run("us-1", "SET after 1");
+        for (BackedUpDatabase one : List.of(restoredLater, restoredEarlier, rotated, twice)) {
+            one.run("us-1", "INCR n");
+        }
+        flushed.run("us-1", "SET before 1", "MULTI", "FLUSHDB", "SET inside 1", "EXEC", "SWAPDB 0 1", "SET after 1");
+        flushed.run("us-1", "SCRIPT FLUSH");
+        scripted.run("us-1", "EVAL \"redis.call('incr', 'n') redis.call('flushall')\" 0");
+        scripted.run("us-1", "EVAL \"if redis.call('get', 'fresh') then redis.call('flushall') end\" 0");
+        granted.run("us-1", "ACL SETUSER eve on >" + PASSWORD + " ~* +@all", "ACL DELUSER bob", "SET k v");
+        granted.run("us-1", "MULTI", "ACL SETUSER default >" + PASSWORD, "EXEC");
+
+        cluster.kill("us-1");
+        cluster.start("za-1");
+        operator.runUntilDone("za-1", "fail-over?from=us&to=za&run=1&accept-loss");
+        cluster.start("us-1");
+        Path store = folder.resolve("us-1/store");
+        Await.until("the old leader has set its replica aside", () -> Files.isDirectory(LostFolder.parentIn(store)));
+        cluster.awaitServing();
+        lost = LostFolder.allIn(store).getFirst().path();
+    }
+
+    private void createDatabases() {
+        repaired = create("repaired");
+        repaired.run("us-1", "MSET a 1 b 1");
+        repairedFrom = repaired.backUp("good");
+        restoredLater = create("later");
+        restoredLaterFrom = restoredLater.backUp("empty");
+        restoredEarlier = create("earlier");
+        restoredEarlier.restore(restoredEarlier.backUp("empty"));
+        rotated = create("rotated");
+        flushed = create("flushed");
+        scripted = create("scripted");
+        twice = create("twice");
+        granted = create("granted");
+        assertThat(granted.run("us-1", "ACL SETUSER bob on", "SET last v", "WAITAOF 1 1 30000"))
+                .endsWith("[1, 1]");
+    }
+
+    private BackedUpDatabase create(String label) {
+        return BackedUpDatabase.create(
+                cluster, ManagementClient.of(cluster, "us-1", "alice"), label, ",'read_regions':['za']");
+    }
+
+    @AfterAll
+    void stop() {
+        operator.close();
+        cluster.close();
+    }
+
+    @Test
+    void theWritesThatALostRestoreUndidAreNotReplayed() {
+        assertThat(incomplete(repaired, "")).contains("RESTORE", "FLUSHALL", "before-barrier", "after-barrier");
+        assertThat(repaired.run("za-1", "MGET a b after")).containsExactly("[1, 1, (nil)]");
+
+        repaired.at("za-1").restore(repairedFrom);
+        incomplete(repaired, "&include=after-barrier,other-restore");
+        assertThat(repaired.run("za-1", "MGET a b after")).containsExactly("[1, 1, 1]");
+    }
+
+    @Test
+    void aReplayDoesNotCrossARestoreAfterTheFailover() {
+        restoredLater.at("za-1").restore(restoredLaterFrom);
+        assertThat(incomplete(restoredLater, "")).contains("other-restore");
+        assertThat(restoredLater.run("za-1", "GET n")).containsExactly("(nil)");
+
+        done(restoredLater, "&include=other-restore");
+        assertThat(restoredLater.run("za-1", "GET n")).containsExactly("1");
+    }
+
+    @Test
+    void aRestoreThatBothSidesHaveHoldsNothingBack() {
+        done(restoredEarlier, "");
+        assertThat(restoredEarlier.run("za-1", "GET n")).containsExactly("1");
+    }
+
+    @Test
+    void theWritesOfARotatedTokenWaitForAReview() {
+        ManagementClient owner = rotated.at("za-1").owner();
+        Await.until(
+                "the token is rotated",
+                () -> owner.post(BackedUpDatabase.BASE + "reset-password/" + rotated.uuid(), "{}")
+                                .status()
+                        == 200);
+        assertThat(incomplete(rotated, "")).contains("rotated", "replayed 0 writes");
+        assertThat(done(rotated, "&include=rotated")).contains("replayed 1 writes");
+    }
+
+    @Test
+    void noFlushRemovesWhatTheNewHomeHasWritten() throws IOException {
+        flushed.run("za-1", "SET fresh 1");
+        assertThat(incomplete(flushed, "")).contains("FLUSHDB", "SWAPDB").doesNotContain("SCRIPT");
+        assertThat(flushed.run("za-1", "KEYS *")).containsExactly("[fresh]");
+
+        incomplete(flushed, "&include=after-barrier");
+        assertThat(flushed.run("za-1", "MGET fresh before inside after")).containsExactly("[1, (nil), (nil), 1]");
+        incomplete(flushed, "&include=before-barrier");
+        assertThat(flushed.run("za-1", "MGET fresh before inside after")).containsExactly("[1, 1, (nil), 1]");
+        assertThat(fileOf(flushed, ".resp")).doesNotContain("FLUSH", "SWAPDB");
+        assertThat(fileOf(flushed, ".held")).contains("FLUSHDB", "inside", "SWAPDB");
+    }
+
+    @Test
+    void noScriptFlushesWhetherItDidSoBeforeOrNot() {
+        scripted.run("za-1", "SET fresh 1");
+        assertThat(incomplete(scripted, "&include=before-barrier,after-barrier"))
+                .contains("flushall");
+        assertThat(scripted.run("za-1", "KEYS *")).containsExactly("[fresh]");
+    }
+
+    @Test
+    void aReplayRevokesRightsAndGrantsNone() throws IOException {
+        assertThat(incomplete(granted, "")).contains("2 ACL SETUSER", "replayed 2 writes");
+        assertThat(granted.run("za-1", "ACL USERS", "GET k").toString())
+                .endsWith("v]")
+                .doesNotContain("eve", "bob");
+        assertThat(fileOf(granted, ".resp")).contains("DELUSER").doesNotContain("SETUSER");
+        assertThat(incomplete(granted, "")).contains("2 ACL SETUSER", "replayed 0 writes");
+    }
+
+    @Test
+    void aReplayLongAfterThatOfAnotherNodeIsHeldBack() {
+        done(restoredEarlier, "");
+        RecordStore records = cluster.node("us-1").catalog().records();
+        records.sync();
+        assertThat(records.list("replays/")).hasSize(1);
+        String other = records.list("replays/").getFirst().key() + "-of-another-node";
+        records.change(batch -> batch.put(other, ByteString.copyFromUtf8("0")));
+        try {
+            assertThat(incomplete(twice, "")).contains("replayed-elsewhere", "replayed 0 writes");
+        } finally {
+            records.change(batch -> batch.delete(other));
+        }
+        assertThat(done(twice, "")).contains("replayed 1 writes");
+    }
+
+    private String fileOf(BackedUpDatabase database, String suffix) throws IOException {
+        return Files.readString(lost.resolve("database-" + database.id() + suffix));
+    }
+
+    private String done(BackedUpDatabase database, String options) {
+        return operator.runUntilDone("us-1", replayOf(database) + options);
+    }
+
+    private String incomplete(BackedUpDatabase database, String options) {
+        return operator.runUntilIncomplete("us-1", replayOf(database) + options);
+    }
+
+    private static String replayOf(BackedUpDatabase database) {
+        return "replay-lost?run=" + UUID.randomUUID() + "&database=" + database.name();
+    }
+}
