@@ -166,8 +166,8 @@ public final class ChaosMain implements Callable<Integer> {
     @Option(
             names = "--upgrade-from",
             paramLabel = "VERSION",
-            description = "Run only a rolling upgrade from this version and a rollback: last-tag, a commit or a "
-                    + "launcher.")
+            description = "Run only a rolling upgrade from this version, a rollback and the final upgrade: "
+                    + "last-tag, a commit or a launcher.")
     private @Nullable String earlier;
 
     @Option(names = "--recheck", description = "Only run the checks on this history.jsonl.")
@@ -305,9 +305,11 @@ public final class ChaosMain implements Callable<Integer> {
     }
 
     private Report drill() throws IOException, InterruptedException {
-        if (!hasOnly(earlier == null ? "--runbook" : "--upgrade-from", "--out", "--launcher")) {
+        if (!hasOnly("--runbook", "--out", "--launcher")
+                && !hasOnly("--upgrade-from", "--seed", "--out", "--launcher")) {
             throw new ParameterException(
-                    spec.commandLine(), "--runbook and --upgrade-from each take only --out and --launcher");
+                    spec.commandLine(),
+                    "--runbook and --upgrade-from each take only --out and --launcher, the latter also --seed");
         }
         Map<String, Drill> drills = drills();
         Path start = nodeLauncher();
@@ -321,7 +323,8 @@ public final class ChaosMain implements Callable<Integer> {
 
     private Map<String, Drill> drills() throws IOException {
         if (earlier != null) {
-            return Drills.upgrade();
+            System.out.println("seed " + seed);
+            return Drills.upgrade(Distribution.root(), seed);
         }
         Map<String, Drill> all = Drills.of(Distribution.root());
         try {

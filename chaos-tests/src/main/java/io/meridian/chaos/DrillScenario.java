@@ -64,6 +64,7 @@ final class DrillScenario {
                     : new Verdict.Undecided("the cluster was unhealthy before the drill");
             log.accept(drill.getKey() + ": " + verdict);
             verdicts.put(drill.getKey(), verdict);
+            verdicts.putAll(drill.getValue().furtherVerdicts());
             isHealthy = isHealthy && (verdict instanceof Verdict.Holds || becomesHealthy());
         }
         verdicts.put("processes", nodes().checkNoUnexpectedExit());

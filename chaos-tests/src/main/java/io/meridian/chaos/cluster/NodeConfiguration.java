@@ -59,14 +59,14 @@ public record NodeConfiguration(
                 + SHORT_RUN_SETTINGS;
     }
 
-    /** The same with a listener for the management API, followed by further settings. */
-    String yaml(Address console, String settings) {
-        return yaml().replace("listen: {", "listen: {console: \"" + console + "\", ") + settings;
+    /** Adds a listener for the management API to such a text, followed by further settings. */
+    static String withConsole(String yaml, Address console, String settings) {
+        return yaml.replace("listen: {", "listen: {console: \"" + console + "\", ") + settings;
     }
 
-    /** The same with a Kafka listener. Each node advertises those of its region. */
-    String yaml(Map<String, Address> kafka) {
-        String yaml = yaml().replace("listen: {", "listen: {kafka: \"" + kafka.get(node) + "\", ");
+    /** Adds a Kafka listener to such a text. Each node advertises those of its region. */
+    String withKafka(String text, Map<String, Address> kafka) {
+        String yaml = text.replace("listen: {", "listen: {kafka: \"" + kafka.get(node) + "\", ");
         for (String region : layout.regions().keySet()) {
             yaml = yaml.replace(
                     region + ": {nodes: ",

@@ -141,14 +141,15 @@ public final class ProcessCluster implements Cluster {
         Map<String, Address> consoles = new LinkedHashMap<>();
         for (String name : layout.nodes()) {
             Address console = FreePorts.next();
-            Files.writeString(configurationFile(name), configuration(name).yaml(console, settings));
+            Path file = configurationFile(name);
+            Files.writeString(file, NodeConfiguration.withConsole(Files.readString(file), console, settings));
             consoles.put(name, console);
         }
         return consoles;
     }
 
     /**
-     * Gives each node a Kafka listener. Must be called before the first start, and excludes {@link #addConsoles}.
+     * Gives each node a Kafka listener. Must be called before the first start.
      *
      * @return the addresses by node
      */
@@ -156,7 +157,8 @@ public final class ProcessCluster implements Cluster {
         Map<String, Address> ports = new LinkedHashMap<>();
         layout.nodes().forEach(name -> ports.put(name, FreePorts.next()));
         for (String name : layout.nodes()) {
-            Files.writeString(configurationFile(name), configuration(name).yaml(ports));
+            Path file = configurationFile(name);
+            Files.writeString(file, configuration(name).withKafka(Files.readString(file), ports));
         }
         return ports;
     }

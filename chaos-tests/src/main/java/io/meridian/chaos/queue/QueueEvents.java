@@ -10,6 +10,7 @@ import io.meridian.chaos.queue.check.QueueHistory;
 import io.meridian.chaos.queue.check.Restore;
 import io.meridian.chaos.queue.check.StepResult;
 import java.util.Comparator;
+import java.util.List;
 
 /** Collects what the clients, the receiver and the faults report. Thread-safe. */
 final class QueueEvents extends Events {
@@ -18,13 +19,18 @@ final class QueueEvents extends Events {
         add(new Incident(type, description, startMillis, System.currentTimeMillis()));
     }
 
+    /** In the order of their starts. */
+    List<Arrival> arrivals() {
+        return all(Arrival.class).stream()
+                .sorted(Comparator.comparingLong(Arrival::startMillis))
+                .toList();
+    }
+
     /** Requires that the run has reached its second audit. */
     QueueHistory history() {
         return new QueueHistory(
                 all(Publish.class),
-                all(Arrival.class).stream()
-                        .sorted(Comparator.comparingLong(Arrival::startMillis))
-                        .toList(),
+                arrivals(),
                 all(StepResult.class),
                 all(Incident.class),
                 all(QueueAudit.class).getFirst(),

@@ -13,9 +13,11 @@ import io.meridian.chaos.queue.check.Arrival;
 import io.meridian.chaos.queue.check.Incident;
 import io.meridian.chaos.queue.check.Kind;
 import io.meridian.chaos.queue.check.Publish;
+import io.meridian.chaos.queue.check.QueueAudit;
 import io.meridian.chaos.queue.check.QueueChecks;
 import io.meridian.chaos.queue.check.Requests;
 import io.meridian.chaos.queue.check.Restore;
+import io.meridian.chaos.queue.check.StepResult;
 import io.meridian.chaos.tenants.ManagementClient;
 import io.meridian.chaos.workload.Loops;
 import java.io.IOException;
@@ -92,8 +94,8 @@ public final class QueueWorkload implements AutoCloseable {
         workflows = new WorkflowHost(root, client, keys, events, folder.resolve("workflow.log"));
     }
 
-    /** Starts the load, and does what must duplicate nothing: a leadership transfer, a graceful restart and a move. */
-    public void operateGracefully() {
+    /** Starts the schedules and the clients. */
+    public void start() {
         for (String label : SCHEDULES) {
             Map<String, String> headers = Map.of(
                     "Upstash-Cron",
@@ -105,6 +107,11 @@ public final class QueueWorkload implements AutoCloseable {
             var _ = client.require("POST", "/v2/schedules/" + receiver.urlOf(label), headers, Requests.bodyOf(label));
         }
         startClients();
+    }
+
+    /** Starts the load, and does what must duplicate nothing: a leadership transfer, a graceful restart and a move. */
+    public void operateGracefully() {
+        start();
         for (Runnable operation :
                 List.<Runnable>of(admin::transferLeadership, admin::restartLeaderGracefully, admin::move)) {
             awaitMore(Arrival.class, STRETCH);
@@ -185,6 +192,30 @@ public final class QueueWorkload implements AutoCloseable {
     /** Requires that all phases have finished. */
     public Map<String, Verdict> check() {
         Map<String, Verdict> verdicts = new LinkedHashMap<>(QueueChecks.of(events.history(), workflows != null));
+        verdicts.put("digests", admin.verify());
+        return verdicts;
+    }
+
+    /** For a run without these phases: lets the caller restart a node gracefully, between stretches of deliveries. */
+    public void whileRestarting(String node, Runnable restart) {
+        awaitMore(Arrival.class, STRETCH / 4);
+        long restartMillis = System.currentTimeMillis();
+        restart.run();
+        events.ended(Incident.Type.RESTART, node, restartMillis);
+        awaitMore(Arrival.class, STRETCH / 4);
+    }
+
+    /** Ends a run without a restore: delivers some more, drains the queue, and checks the history. */
+    public Map<String, Verdict> drainAndCheck() throws InterruptedException {
+        awaitMore(Arrival.class, STRETCH);
+        drain(startMillis);
+        Map<String, Verdict> verdicts = new LinkedHashMap<>(QueueChecks.withoutRestore(
+                events.all(Publish.class),
+                events.arrivals(),
+                events.all(StepResult.class),
+                events.all(Incident.class),
+                events.all(QueueAudit.class).getFirst(),
+                workflows != null));
         verdicts.put("digests", admin.verify());
         return verdicts;
     }

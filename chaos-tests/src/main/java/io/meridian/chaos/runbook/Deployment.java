@@ -70,9 +70,11 @@ public final class Deployment {
         }
     }
 
-    /** Three voters, the spare node, and one remote node if a drill needs it. */
+    /** Three voters, the spare node if all drills allow it, and one remote node if a drill needs it. */
     public static ClusterLayout layout(Collection<Drill> drills) {
-        return ClusterLayout.of(4, drills.stream().anyMatch(Drill::needsAnotherRegion) ? 1 : 0);
+        return ClusterLayout.of(
+                drills.stream().allMatch(Drill::allowsSpareNode) ? 4 : 3,
+                drills.stream().anyMatch(Drill::needsAnotherRegion) ? 1 : 0);
     }
 
     ProcessCluster cluster() {

@@ -6,6 +6,7 @@ import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.workload.Appenders;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Causes one incident, waits for its runbook's symptoms, applies the remedy, and waits for the symptoms to clear. */
@@ -13,6 +14,11 @@ public interface Drill {
     /** Whether the cluster needs a second region. */
     default boolean needsAnotherRegion() {
         return false;
+    }
+
+    /** Whether the layout may have a spare node, which is not running. */
+    default boolean allowsSpareNode() {
+        return true;
     }
 
     /** Runs before the nodes start. */
@@ -34,6 +40,11 @@ public interface Drill {
         Verdict verdict = new RegionLoss(Set.of(), startNanos, false)
                 .check(clients.writes(), clients.observations(), kept, Set.of());
         return Verdict.all("as the runbook says; " + kept.size() + " concurrent writes, none lost", List.of(verdict));
+    }
+
+    /** The verdicts on any further clients that {@link #run} has used. */
+    default Map<String, Verdict> furtherVerdicts() {
+        return Map.of();
     }
 
     /** Thrown if this machine cannot simulate a drill's incident. */

@@ -80,7 +80,7 @@ public final class Drills {
     }
 
     /** Returns the upgrade drill, which needs a cluster with two builds. */
-    public static Map<String, Drill> upgrade() {
-        return Map.of("upgrade and back", new UpgradeDrill());
+    public static Map<String, Drill> upgrade(Path root, long seed) {
+        return Map.of("upgrade and back", new UpgradeDrill(root, seed));
     }
 }

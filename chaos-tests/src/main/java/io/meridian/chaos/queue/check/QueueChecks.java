@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -23,6 +24,35 @@ public final class QueueChecks {
 
     /** Runs all checks; those of workflows only if the run had the SDK to start any. */
     public static Map<String, Verdict> of(QueueHistory history, boolean hasWorkflows) {
+        Map<String, Function<Timeline, Verdict>> checks = timelineChecks(history.steps(), hasWorkflows);
+        Timeline original = history.original();
+        Timeline restored = history.restored();
+        Map<String, Verdict> verdicts = new LinkedHashMap<>();
+        checks.forEach((name, check) -> verdicts.put(name, check.apply(original)));
+        checks.forEach((name, check) -> verdicts.put(name + ", restored", check.apply(restored)));
+        verdicts.put("restore", restore(history));
+        verdicts.put("requests", Requests.check(history.arrivals()));
+        verdicts.put("coverage", coverage(history, hasWorkflows));
+        return verdicts;
+    }
+
+    /** Runs the checks that apply to a run without a restore, which ends with this audit. */
+    public static Map<String, Verdict> withoutRestore(
+            List<Publish> publishes,
+            List<Arrival> arrivals,
+            List<StepResult> steps,
+            List<Incident> incidents,
+            QueueAudit audit,
+            boolean hasWorkflows) {
+        Timeline timeline = new Timeline(publishes, arrivals, steps, incidents, Set.of(), audit);
+        Map<String, Verdict> verdicts = new LinkedHashMap<>();
+        timelineChecks(steps, hasWorkflows).forEach((name, check) -> verdicts.put(name, check.apply(timeline)));
+        verdicts.put("requests", Requests.check(arrivals));
+        return verdicts;
+    }
+
+    private static Map<String, Function<Timeline, Verdict>> timelineChecks(
+            List<StepResult> steps, boolean hasWorkflows) {
         Map<String, Function<Timeline, Verdict>> checks = new LinkedHashMap<>();
         checks.put("delivery", Deliveries::nothingIsLost);
         checks.put("origin", Deliveries::nothingIsInvented);
@@ -36,18 +66,10 @@ public final class QueueChecks {
         checks.put("ticks", Ticks::check);
         if (hasWorkflows) {
             List<StepResult> executions =
-                    history.steps().stream().filter(StepResult::isExecution).toList();
+                    steps.stream().filter(StepResult::isExecution).toList();
             checks.put("workflows", timeline -> Workflows.check(timeline, executions));
         }
-        Timeline original = history.original();
-        Timeline restored = history.restored();
-        Map<String, Verdict> verdicts = new LinkedHashMap<>();
-        checks.forEach((name, check) -> verdicts.put(name, check.apply(original)));
-        checks.forEach((name, check) -> verdicts.put(name + ", restored", check.apply(restored)));
-        verdicts.put("restore", restore(history));
-        verdicts.put("requests", Requests.check(history.arrivals()));
-        verdicts.put("coverage", coverage(history, hasWorkflows));
-        return verdicts;
+        return checks;
     }
 
     /** The restored queue sends nothing until it is resumed, and nothing that had finished before the backup. */
