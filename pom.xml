@@ -625,6 +625,59 @@
         <groups>long | scaled</groups>
       </properties>
     </profile>
+    <!-- One part of the long suite, which build/dev runs after it has compiled everything. The phase test-compile then
+         only lets Maven find the modules' classes. Each part has its own files, so several can run at a time. -->
+    <profile>
+      <id>long-part</id>
+      <activation>
+        <property>
+          <name>long.part</name>
+        </property>
+      </activation>
+      <properties>
+        <protoc.skip>true</protoc.skip>
+        <long.reports>${project.build.directory}/long-${long.part}-reports</long.reports>
+        <tempDir>surefire-${long.part}</tempDir>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-resources-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <reportsDirectory>${long.reports}</reportsDirectory>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <reportsDirectory>${long.reports}</reportsDirectory>
+                <summaryFile>${long.reports}/failsafe-summary.xml</summaryFile>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- Error Prone takes three quarters of the compile time. build/dev therefore builds with no-lint, and runs the checks
          with the profile lint, in other directories, while the tests run. Without either profile a build includes the checks. -->
     <profile>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs the short suite on each push and pull request, and the long suite every night.
+# Runs the short suite on each push and pull request, and the long suite every night, with a job for each part.
 name: tests
 
 on:
@@ -22,12 +22,24 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        # The parts of the long suite, as in build/dev; TestCommandTest compares the two lists. The short suite has none.
+        part: >-
+          ${{ fromJSON((inputs.suite == 'long' || github.event_name == 'schedule')
+          && '["store", "cluster", "kafka", "services", "tools", "console", "drills", "chaos-modes", "chaos", "core"]'
+          || '[""]') }}
     env:
+      PART: ${{ matrix.part }}
       SUITE: ${{ inputs.suite || (github.event_name == 'schedule' && 'long' || 'full') }}
       # The short suite's containers and disks must run here. Some long drills need kernel features that a runner may lack.
       FAIL_IF_UNSUPPORTED: ${{ github.event_name == 'push' || github.event_name == 'pull_request' }}
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The upgrade test builds the last release from the history.
+          fetch-depth: ${{ matrix.part != 'drills' && '1' || '0' }}
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -53,13 +65,13 @@ jobs:
             --volume "$HOME/.m2:/root/.m2" \
             --volume "$RUNNER_TOOL_CACHE:$RUNNER_TOOL_CACHE:ro" \
             --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro" \
-            --env JAVA_HOME --env SUITE --env FAIL_IF_UNSUPPORTED \
+            --env JAVA_HOME --env SUITE --env PART --env FAIL_IF_UNSUPPORTED \
             --env "PATH=$(dirname "$(command -v node)"):/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" \
             debian:bookworm bash -ec '
               apt-get -qq update
               apt-get -qq install -y --no-install-recommends ca-certificates git procps >/dev/null
-              git config --global safe.directory /meridian
-              .ci/run "$SUITE"'
+              git config --global safe.directory "*"
+              .ci/run "$SUITE" $PART'
 
       - name: Give the files back to the runner's user
         if: always()
@@ -67,9 +79,10 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: reports
+          name: reports-${{ matrix.part || env.SUITE }}
           path: |
             target/lint.log
+            target/long-*.log
             */target/*-reports
             console/target/npm.log
             console/target/playwright

@@ -11,9 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,20 +68,130 @@ final class TestCommandTest {
         assertThat(launcher.run(environment, "", "test", "-Dseed=7").output()).endsWith(" -ntp verify -Dseed=7\n");
         assertThat(launcher.run(environment, "", "test").output())
                 .contains(" -pl !chaos-tests -Dsuite=short ", " -pl chaos-tests -Dsuite=short ");
-        assertThat(launcher.run(environment, "", "test", "long", "-o").output())
-                .contains(" -pl !chaos-tests -Dsuite=long -ntp verify -o\n")
-                .endsWith(" -pl chaos-tests -Dsuite=long -ntp verify -o\n");
         assertThat(launcher.run(environment, "", "test", "fast", "-o").output())
                 .endsWith(" -Dsuite=short -ntp test -o\n");
         assertThat(tree.resolve("target/lint.log")).content().contains(" -ntp -N verify\n", " -P lint test-compile\n");
         assertThat(launcher.run(environment, "", "test", "chaos", "-Dseed=7").output())
-                .contains(" -pl chaos-tests ", " -Dit.test=ChaosIT,DrillsIT,LivingClusterIT ")
+                .contains(" -pl chaos-tests ", " -Dit.test=ChaosIT,DrillsIT,LivingClusterIT,UpgradeIT ")
                 .endsWith(" -Dseed=7\n");
         Result wrong = launcher.run(environment, "", "test", "choas");
         assertThat(wrong.status()).isEqualTo(1);
         assertThat(wrong.output())
                 .startsWith("meridian: unknown test suite 'choas'")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void theLongSuiteCompilesOnceAndRunsTheNamedParts() throws IOException {
+        mavenFailsIn("none");
+
+        Result result = testLong("kafka", "store", "-o");
+
+        assertThat(result.status()).as(result.output()).isZero();
+        assertThat(partsRun(result)).containsExactly("kafka", "store");
+        assertThat(result.output())
+                .containsOnlyOnce(" test-compile -o\n")
+                .contains(" -Dsuite=long ", " failsafe:verify -o\n")
+                .containsPattern("store +passed in 0 min \\d\\d s\n +61 s  a.SlowIT\n");
+        Result wrong = testLong("stor");
+        assertThat(wrong.status()).isEqualTo(1);
+        assertThat(wrong.output()).startsWith("meridian: unknown part 'stor' of the long suite: expected store, ");
+    }
+
+    @Test
+    void aFailedPartFailsTheLongSuiteAfterTheOthersHaveRun() throws IOException {
+        mavenFailsIn("store");
+        executable(tree.resolve("build/console"), "#!/bin/sh\n[ \"$*\" != 'e2e long' ]\n");
+
+        Result result = testLong();
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.output())
+                .containsPattern("core +passed")
+                .endsWith("meridian: these parts have failed: store console\n");
+    }
+
+    @Test
+    void theHelpTheManualAndTheNightlyRunHaveEveryPart() throws IOException {
+        List<String> parts = partsRun(testLong());
+
+        assertThat(Path.of("../.github/workflows/tests.yml"))
+                .content()
+                .contains(parts.stream().collect(Collectors.joining("\", \"", "'[\"", "\"]'")));
+        for (String part : parts) {
+            assertThat(testLong("--help").output()).contains("\n  " + part + " ");
+            assertThat(Path.of("../CONTRIBUTING.md")).content().contains("| `" + part + "` |");
+        }
+    }
+
+    @Test
+    void everyLongOrScaledTestIsInExactlyOnePart() throws IOException {
+        List<List<String>> selections = Pattern.compile(" -Dtest=(\\S+) -Dit.test=(\\S+) ")
+                .matcher(testLong().output())
+                .results()
+                .map(found -> List.of((found.group(1) + "," + found.group(2)).split(",")))
+                .toList();
+
+        assertThat(longTestClasses())
+                .hasSizeGreaterThan(100)
+                .allSatisfy(name -> assertThat(selections)
+                        .as("the parts with %s", name)
+                        .filteredOn(patterns -> matches(patterns, "", name) && !matches(patterns, "!", name))
+                        .hasSize(1));
+    }
+
+    /** In Maven's patterns, two stars and a slash match any number of folders, including none. */
+    private static boolean matches(List<String> patterns, String prefix, String name) {
+        return patterns.stream()
+                .anyMatch(pattern ->
+                        (prefix + name).matches(pattern.replace("*", "[^/]*").replace("[^/]*[^/]*/", "(.*/)?")));
+    }
+
+    /** Returns names such as io/meridian/store/FullDiskTest. */
+    private static List<String> longTestClasses() throws IOException {
+        Pattern tag = Pattern.compile("@Tag\\(\"(long|scaled)\"\\)");
+        List<String> names = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+            for (Path sources : modules.map(module -> module.resolve("src/test/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                try (Stream<Path> files = Files.walk(sources)) {
+                    for (Path file : files.filter(Files::isRegularFile).toList()) {
+                        if (tag.matcher(Files.readString(file)).find()) {
+                            names.add(sources.relativize(file).toString().replace(".java", ""));
+                        }
+                    }
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Like Maven with --fail-never, the stub always exits with 0. */
+    private void mavenFailsIn(String part) throws IOException {
+        executable(folder.resolve("programs/mvn"), """
+                #!/bin/sh
+                echo "mvn $*"
+                echo '[INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 61.25 s -- in a.SlowIT'
+                case "$*" in *'-Dlong.part=%s '*) echo '[INFO] BUILD FAILURE' ;; *) echo '[INFO] BUILD SUCCESS' ;; esac
+                """.formatted(part));
+    }
+
+    private Result testLong(String... arguments) {
+        return new Program(tree.resolve("bin/meridian"))
+                .run(
+                        environment,
+                        "",
+                        Stream.concat(Stream.of("test", "long"), Stream.of(arguments))
+                                .toArray(String[]::new));
+    }
+
+    private static List<String> partsRun(Result result) {
+        return Pattern.compile("running the part (\\S+) ")
+                .matcher(result.output())
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     @ParameterizedTest
