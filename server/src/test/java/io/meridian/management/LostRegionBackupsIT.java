@@ -4,13 +4,16 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +57,35 @@ final class LostRegionBackupsIT {
             assertThat(copy.run("ap-1", "GET k")).containsExactly("v");
             var _ = deleteBackup(notes, backup).ok();
             notes.owner().delete(path).fails(504, "no longer accepts clients");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aBackupThatOnlyTheLostRegionListedReturnsAndADeletedOneDoesNot() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(plan(), folder);
+                Operator operator = new Operator(cluster)) {
+            BackedUpDatabase shop = create(cluster, "shop", "'primary_region':'ap','read_regions':['eu']");
+            var _ = shop.run("eu-1", "SET k before");
+            String deleted = shop.backUp("deleted");
+            BackedUpDatabase inEu = shop.at("eu-1");
+            Await.until("eu lists it", () -> inEu.backups().toString().contains("completed"));
+            cluster.stop("eu-1");
+            var _ = shop.run("ap-1", "SET k during");
+            String lost = shop.backUp("lost");
+            cluster.kill("ap-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+            BackedUpDatabase survivor = shop.at("eu-1");
+            var _ = deleteBackup(survivor, deleted).ok();
+
+            cluster.start("ap-1");
+
+            Await.until(
+                    "the backup is listed", () -> survivor.backups().toString().contains(lost));
+            assertThat(survivor.backups()).hasSize(1);
+            survivor.restore(lost);
+            assertThat(survivor.run("eu-1", "GET k")).containsExactly("during");
         }
     }
 }

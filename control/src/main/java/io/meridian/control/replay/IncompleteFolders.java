@@ -17,8 +17,10 @@ import io.meridian.store.Store;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.store.lost.SetAsideFolder;
 import io.meridian.store.segment.SegmentName;
 import java.io.BufferedInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -32,12 +34,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exports the old replica's last state in each folder that lacks some of its lost writes, and reports these folders.
- * Not thread-safe; it shares the thread of replays.
+ * Exports the old replica's last state in each folder that lacks some of its lost writes, or that was kept unread, and
+ * reports these folders. Not thread-safe; it shares the thread of replays.
  */
 final class IncompleteFolders {
     private static final Logger LOG = LoggerFactory.getLogger(IncompleteFolders.class);
@@ -74,7 +77,10 @@ final class IncompleteFolders {
         }
     }
 
-    /** Adds the incomplete folders to the outcome of a replay, which then is incomplete too. */
+    /**
+     * Adds the incomplete folders to the outcome of a replay, which then is incomplete too, and names the kept
+     * replicas. If the request is for one of those, the result is that of its export instead.
+     */
     Outcome addTo(Outcome replay, Optional<String> only, boolean isDryRun) {
         List<String> lines = new ArrayList<>();
         try {
@@ -86,15 +92,56 @@ final class IncompleteFolders {
         } catch (IOException unreadable) {
             lines.add("the lost writes may be incomplete: " + FileErrors.text(unreadable));
         }
+        boolean isIncomplete = !lines.isEmpty();
+        for (Path kept : keptFolders()) {
+            String name = String.valueOf(kept.getFileName());
+            if (only.isEmpty()) {
+                lines.add(kept + " has a replica that may be the only copy of its databases: export them with --folder "
+                        + name);
+            } else if (only.get().equals(name)) {
+                return isDryRun ? Outcome.done("this would export the databases in " + kept) : exportKept(kept);
+            }
+        }
         if (lines.isEmpty()) {
             return replay;
         }
         return new Outcome(
-                replay.state() == Outcome.State.DONE && !isDryRun ? Outcome.State.INCOMPLETE : replay.state(),
+                replay.state() == Outcome.State.DONE && isIncomplete && !isDryRun
+                        ? Outcome.State.INCOMPLETE
+                        : replay.state(),
                 replay.message() + "\n" + String.join("\n", lines),
                 replay.table(),
                 replay.done(),
                 replay.total());
+    }
+
+    private List<Path> keptFolders() {
+        File[] folders = SetAsideFolder.keptIn(directory).toFile().listFiles();
+        return Stream.of(folders == null ? new File[0] : folders)
+                .map(File::toPath)
+                .filter(folder -> Files.exists(folder.resolve(LostFolder.REPLICA)))
+                .sorted()
+                .toList();
+    }
+
+    /** Only on request, because most kept replicas are copies of a group that has all their data. */
+    private Outcome exportKept(Path folder) {
+        try {
+            new LostFolder(folder).export(commands, hasMemory, state -> export(state, folder));
+            try (Stream<Path> files = Files.list(folder)) {
+                List<String> exported = files.map(file -> String.valueOf(file.getFileName()))
+                        .filter(name -> name.startsWith("database-"))
+                        .sorted()
+                        .toList();
+                return Outcome.done(
+                        exported.isEmpty()
+                                ? "the replica in " + folder + " has no data of any database"
+                                : "no database was changed. " + folder + " now has " + exported
+                                        + ": see docs/groups.md#kept-replicas");
+            }
+        } catch (IOException | RuntimeException failed) {
+            return Outcome.refused("the replica in " + folder + " cannot be exported: " + failed.getMessage());
+        }
     }
 
     /** Exports a folder unless that is done, and describes it for the operator. */

@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
             "Safe to repeat: it resumes where it stopped. Exits with 69 if writes have failed, are held back or are pending."
         })
 final class ReplayCommand extends OperationCommand.Mutating {
-    @Option(names = "--folder", paramLabel = "NAME", description = "Only this folder of the node's store/lost.")
+    @Option(
+            names = "--folder",
+            paramLabel = "NAME",
+            description = "Only this folder of the node's store/lost. A folder of store/kept is exported instead.")
     private @Nullable String folder;
 
     @Option(names = "--database", paramLabel = "NAME", description = "Only the writes of this database.")

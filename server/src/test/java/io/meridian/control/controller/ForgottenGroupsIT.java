@@ -17,6 +17,9 @@ import io.meridian.server.testing.Placements;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Replica;
+import io.meridian.store.membership.ClosedReplicas;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -211,6 +214,31 @@ final class ForgottenGroupsIT {
         awaitReplayed(created, "GET during", "1");
         Await.until("all records are known", () -> failureOfDeleting(deleted) == ControlException.Kind.NOT_FOUND);
         assertThat(tenants.knowsToken("eu-1", deleted.token())).isFalse();
+    }
+
+    @Test
+    void aKeptReplicaIsExportedOnRequest() throws Exception {
+        startCluster(1);
+        Tenant shop = inAp.createDedicated("shop", "ap");
+        await("ap-1", shop, "SET cart the-last-copy", "OK");
+        cluster.stop("ap-1");
+        Path store = folder.resolve("ap-1/store");
+        Path kept = Files.createDirectories(store.resolve("kept/ap-1-4711"));
+        Path replica = new ClosedReplicas(store)
+                .list().stream()
+                        .filter(stored -> stored.group().equals("ap/1"))
+                        .findFirst()
+                        .orElseThrow()
+                        .directory();
+        Files.move(replica, kept.resolve("replica"));
+        cluster.start("ap-1");
+
+        assertThat(operator.runUntilDone("ap-1", "replay-lost?run=1")).contains("--folder ap-1-4711");
+        String file = "database-" + shop.id() + "-old-keys.rdb";
+        assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2&folder=ap-1-4711"))
+                .contains(file);
+
+        assertThat(kept.resolve(file)).content(StandardCharsets.ISO_8859_1).contains("the-last-copy");
     }
 
     private ControlException.Kind failureOfDeleting(Tenant tenant) {

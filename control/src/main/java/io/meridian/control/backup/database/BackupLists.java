@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -54,6 +55,11 @@ final class BackupLists {
         } catch (InvalidProtocolBufferException damaged) {
             throw new IllegalStateException("a database's list of backups is unreadable", damaged);
         }
+    }
+
+    /** Passes each list that a failover of the metadata group has changed, as it was before, with its database's id. */
+    void onLost(BiConsumer<Integer, BackupListRecord> recovery) {
+        store.lost().onRecovery(PREFIX, (key, value) -> recovery.accept(idOf(key), parse(Optional.of(value))));
     }
 
     /** A live view by database id, as this node's copy has them. */

@@ -126,6 +126,17 @@ final class BackupStorage implements AutoCloseable {
         }
     }
 
+    /** Whether a backup of this cluster still has files. A deleted one stays in its list until it has none. */
+    boolean hasFilesOf(BackupRecord backup) {
+        try {
+            return isConfigured()
+                    && backup.getCluster().equals(cluster)
+                    && !folderOf(backup).list("").isEmpty();
+        } catch (IOException failed) {
+            throw unavailable("read", failed);
+        }
+    }
+
     /** Whether a node of the backup's cluster has left its marker in the storage that this node sees. */
     boolean isSharedWith(BackupRecord backup, String other) {
         try {

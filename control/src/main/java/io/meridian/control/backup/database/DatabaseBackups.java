@@ -21,6 +21,7 @@ import io.meridian.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -87,6 +88,7 @@ public final class DatabaseBackups implements AutoCloseable {
                 Math.clamp(days, 1, DAILY_KEPT_MAX));
         this.jobs = new BackupJobs(context, tickSoon);
         node.databases().beforeDrop(this::deleteAll);
+        context.lists().onLost(this::listAgain);
         node.databases()
                 .protectBackups(database ->
                         list(database).stream().anyMatch(backup -> backup.getState() == BackupRecord.State.COMPLETED));
@@ -299,6 +301,34 @@ public final class DatabaseBackups implements AutoCloseable {
             batch.markAsRelease();
             BackupLists.write(batch, record.getId(), BackupLists.deleting(list, backup::equals));
         });
+    }
+
+    /** Lists the completed backups that a failover has lost. Those of a deleted database are listed to be deleted. */
+    private void listAgain(int database, BackupListRecord lost) {
+        for (BackupRecord backup :
+                BackupLists.in(lost, BackupRecord.State.COMPLETED).toList()) {
+            context.records().change(batch -> {
+                BackupListRecord list = BackupLists.read(batch, database);
+                if (BackupLists.find(list, backup.getId()).isEmpty() && hasFiles(backup)) {
+                    boolean isDeleted = DatabaseRecords.read(batch, database)
+                            .map(record -> record.getState() == DatabaseRecord.State.DELETING)
+                            .orElseGet(() -> context.databases().isGone(database));
+                    List<BackupRecord> all = Stream.concat(list.getBackupsList().stream(), Stream.of(backup))
+                            .sorted(Comparator.comparingLong(BackupRecord::getCreatedMillis))
+                            .toList();
+                    list = list.toBuilder().clearBackups().addAllBackups(all).build();
+                    BackupLists.write(batch, database, BackupLists.deleting(list, _ -> isDeleted));
+                }
+            });
+        }
+    }
+
+    private boolean hasFiles(BackupRecord backup) {
+        try {
+            return context.storage().hasFilesOf(backup);
+        } catch (JobException failed) {
+            throw Kind.UNAVAILABLE.error(failed.getMessage());
+        }
     }
 
     /** Changes only records, so that a database can be deleted while the backup target is down. */
