@@ -198,12 +198,16 @@ public final class Batcher {
      * @param allowsRemovals whether small batches that only remove data are still admitted
      */
     public void rejectWrites(@Nullable String reason, boolean allowsRemovals) {
+        List<PendingBatch> dropped;
         lock.lock();
         try {
+            // Queued scripts may write gigabytes of records. Their senders retry, and so pass admission again.
+            dropped = reason != null && !admission.takesNoWrites() ? admission.dropAll() : List.of();
             admission.takeNoWrites(reason, allowsRemovals);
         } finally {
             lock.unlock();
         }
+        dropped.forEach(waiting -> refuse(waiting.completion, String.valueOf(reason)));
     }
 
     /** Pauses or resumes proposing. Batches are still admitted while paused. */

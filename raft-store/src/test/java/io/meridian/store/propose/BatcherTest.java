@@ -481,6 +481,16 @@ public final class BatcherTest {
     }
 
     @Test
+    void queuedWritesAreDroppedOnceSpaceHasRunOut() {
+        batcher.lead(1, null);
+        submit("first", one.batch("SET a v", "SET b v"));
+        submit("queued", one.batch("SET k v"));
+        batcher.rejectWrites("full", true);
+        log.apply(0);
+        assertThat(outcomes).containsExactly("queued NOT_APPLIED", "first applied");
+    }
+
+    @Test
     void readOnlyBatchesAreNotProposedButRunAfterTheLastEntryInFlight() {
         batcher.lead(1, null);
         submit("read now", one.batch("GET k"));
