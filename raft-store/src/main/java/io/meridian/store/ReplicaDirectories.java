@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 record ReplicaDirectories(StoreOptions options, CommandTable commands) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectories.class);
 
+    /** A replica that is staler than this may not have answered its leader before it was removed. */
+    private static final long ABSENT_MILLIS = 10_000;
+
     Path of(Membership membership) {
         return options.directory().resolve("groups").resolve(membership.raftName());
     }
@@ -128,8 +131,9 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
      * Removes any files of a closed replica whose group continues without it.
      *
      * @param isInDoubt whether to keep the files, unread, even if the group itself was not failed over
+     * @param stalenessMillis the replica's, when it was closed
      */
-    void release(Membership membership, boolean isInDoubt) {
+    void release(Membership membership, boolean isInDoubt, long stalenessMillis) {
         if (!Files.exists(of(membership))) {
             checkEarlierFolders(membership);
             return;
@@ -145,6 +149,11 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                 setAside(membership, folder);
             } else if (isInDoubt) {
                 keep(membership, "the metadata group was failed over, and may have forgotten that this node voted");
+            } else if (stalenessMillis > ABSENT_MILLIS
+                    && !membership.epoch().getSource().isEmpty()
+                    && Files.exists(folder.segments())) {
+                // After a failover, the leader drops a silent replica even if the others lack segments.
+                keep(membership, "the replica was removed in its absence, and may have the last copy of records");
             } else {
                 new ClosedReplicas(options.directory()).delete(of(membership));
             }

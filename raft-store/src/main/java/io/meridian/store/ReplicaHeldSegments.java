@@ -2,6 +2,7 @@
 package io.meridian.store;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentReader;
@@ -9,11 +10,13 @@ import io.meridian.proto.SegmentStatus;
 import io.meridian.store.backup.HeldSegments;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.FileErrors;
+import io.meridian.store.segment.Extent;
 import io.meridian.store.segment.MissingSegmentException;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.segment.repair.SegmentCopies;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Reads a replica's segments for a backup as a consumer would, so that other nodes provide the missing ones. */
@@ -86,6 +89,14 @@ final class ReplicaHeldSegments implements HeldSegments {
 
     private static String unreadable(int database, String reason) {
         return "a segment of database " + database + " cannot be read: " + reason;
+    }
+
+    @Override
+    public Optional<List<Extent>> lostRanges(int database, Segment segment) throws IOException {
+        return replica.featureLevel() < FeatureLevels.LEVEL_4
+                ? Optional.empty()
+                : Optional.of(
+                        context.repair().lostRanges(new SegmentReader.Location(replica.group(), database, segment)));
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.LaggingReplicas;
 import io.meridian.store.raft.LeaderLog;
 import io.meridian.store.raft.LogRetention;
+import io.meridian.store.raft.RaftConfiguration;
 import io.meridian.store.raft.RaftMember;
 import io.meridian.store.raft.SnapshotOffers;
 import io.meridian.store.raft.SnapshotRecovery;
@@ -121,8 +122,9 @@ final class ReplicaParts {
                 new ReplicaSleep(group, folder, state, scheduler, new SleepFileClient(context, this::desiredMembers));
         this.freshness = new Freshness(effectListeners::startDelivering, nodeClock);
         DiskStall segmentStall = new DiskStall(group, context.disk(), nodeClock);
-        ReplicaSegments owner =
-                new ReplicaSegments(state, freshness, sleep, segmentStall, context.disk(), this::isOnDisk, this::stop);
+        SegmentQuorum segmentQuorum = new SegmentQuorum(context, this::configuration, folder::epoch, this::isLeading);
+        ReplicaSegments owner = new ReplicaSegments(
+                state, freshness, sleep, segmentStall, context.disk(), segmentQuorum, this::isOnDisk, this::stop);
         this.segments = context.segments().newFolder(folder.segments(), owner);
         this.repair = context.repair()
                 .newRepair(
@@ -248,6 +250,14 @@ final class ReplicaParts {
         var _ = applier.sinceSnapshot().reset(0);
         context.repair().close(desiredMembers().group(), repair);
         context.segments().close(desiredMembers().group(), segments);
+    }
+
+    private RaftConfiguration configuration() {
+        return raft.configuration();
+    }
+
+    private boolean isLeading() {
+        return batcher.isLeading();
     }
 
     private boolean isOnDisk(long index) {

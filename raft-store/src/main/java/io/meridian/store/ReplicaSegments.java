@@ -21,6 +21,7 @@ record ReplicaSegments(
         ReplicaSleep sleep,
         DiskStall stall,
         DiskSpace disk,
+        SegmentQuorum quorum,
         LongPredicate logHas,
         Consumer<String> stopApplier)
         implements SegmentOwner {
@@ -59,7 +60,22 @@ record ReplicaSegments(
 
     @Override
     public boolean hasSpaceFor(long bytes) throws IOException {
-        return disk.hasSpaceForRecords(bytes);
+        return disk.hasSpaceAsLastResort(bytes);
+    }
+
+    @Override
+    public boolean hasSpareSpaceFor(long bytes) throws IOException {
+        return disk.hasSpareSpaceFor(bytes);
+    }
+
+    @Override
+    public boolean isVoter() {
+        return quorum.isVoter();
+    }
+
+    @Override
+    public boolean doOthersHaveEntry() {
+        return quorum.othersHave(state.visibleIndex());
     }
 
     @Override

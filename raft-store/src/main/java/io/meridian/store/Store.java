@@ -132,6 +132,7 @@ public final class Store implements AutoCloseable {
                 new MemoryPauses(walkMemory::heapBytes, () -> memory.rules().bytesMax(), clock::nanos);
         this.openedNanos = clock.nanos();
         NodeSegments segments = new NodeSegments(clock, environment.background());
+        segments.searchIn(new SegmentPlaces(options.directory()));
         this.context = new StoreContext(
                 options,
                 commands,
@@ -280,10 +281,12 @@ public final class Store implements AutoCloseable {
     public void release(Membership without, long failedOver) {
         Optional<Replica> running = Optional.ofNullable(replicas.remove(without.group()));
         folders.remove(without.group());
+        long stalenessMillis = running.map(Replica::stalenessMillis).orElse(Long.MAX_VALUE);
         running.ifPresent(Replica::close);
         directories.release(
                 without,
-                running.map(own -> own.members().votedBefore(failedOver)).orElse(failedOver > 0));
+                running.map(own -> own.members().votedBefore(failedOver)).orElse(failedOver > 0),
+                stalenessMillis);
     }
 
     /**

@@ -4,6 +4,7 @@ package io.meridian.store;
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
@@ -20,9 +21,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,14 +76,19 @@ final class ReplicaBackupTest {
                 ProgressListener.NONE,
                 _ -> false,
                 Scratch.in(directory))) {
+            recovered.checkFiles(ProgressListener.NONE);
             recovered.segments().writeTo(restored, recovered.state(), ProgressListener.NONE);
         }
         expected.forEach((name, content) -> assertThat(restored.resolve(name)).hasBinaryContent(content));
     }
 
     private static void damage(Path file) throws IOException {
+        damage(file, (int) Files.size(file) - 100);
+    }
+
+    private static void damage(Path file, int position) throws IOException {
         byte[] content = Files.readAllBytes(file);
-        content[content.length - 100] ^= 1;
+        content[position] ^= 1;
         Files.write(file, content);
     }
 
@@ -116,17 +124,24 @@ final class ReplicaBackupTest {
     }
 
     @Test
-    void aBackupLeavesOutASegmentThatNoNodeHas() throws Exception {
+    void aBackupLeavesOutOnlyTheBatchesThatNoNodeHas() throws Exception {
         try (TopicCluster cluster = withThreeSegments()) {
-            damage(cluster.file("a", cluster.segments().get(1)));
-            damage(cluster.file("b", cluster.segments().get(1)));
-
+            eventually("the level is raised", () -> cluster.nodes.leader().featureLevel() >= FeatureLevels.LEVEL_4);
             Map<Path, byte[]> expected = contents(cluster);
-            expected.remove(cluster.file("a", cluster.segments().get(1)).getFileName());
+            Path losesFirst = cluster.file("a", cluster.segments().get(0)).getFileName();
+            Path losesLast = cluster.file("a", cluster.segments().get(1)).getFileName();
+            for (String node : List.of("a", "b")) {
+                damage(cluster.file(node, cluster.segments().get(0)), 100);
+                damage(cluster.file(node, cluster.segments().get(1)));
+            }
+            byte[] first = Objects.requireNonNull(expected.get(losesFirst));
+            Arrays.fill(first, 0, first.length / 2, (byte) 0);
+            expected.computeIfPresent(losesLast, (_, content) -> Arrays.copyOf(content, content.length / 2));
 
             Backup backup = backUp(cluster, ProgressListener.NONE);
 
-            assertThat(backup.lostSegments().describe()).contains("offsets 2 to 3 of database 0");
+            assertThat(backup.lostSegments().describe())
+                    .contains("offsets 0 to 0 of database 0", "offsets 3 to 3 of database 0");
             assertRestores(backup, expected);
         }
     }

@@ -2,7 +2,6 @@
 package io.meridian.store;
 
 import static io.meridian.store.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -27,6 +26,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas whose segments cannot be written, or compete with the log and the snapshots for the disk. */
 @Tag("long")
@@ -143,31 +144,82 @@ final class SegmentPressureTest {
         }
     }
 
-    @Test
-    void aFeedThatOutgrowsAFollowersDiskLeavesSpaceForElections() throws Exception {
+    /** Lets the node "c", whose disk has 64 MiB, catch up with a feed of 70 MiB. */
+    private static void outgrow(TopicCluster cluster, String... stopped) throws Exception {
+        cluster.nodes.lead("a");
+        cluster.nodes.stop("c");
+        writeFeed(cluster, "changes", 70);
+        for (String node : stopped) {
+            cluster.nodes.stop(node);
+        }
+        cluster.nodes.tuning(cluster.nodes
+                .tuning()
+                .withFreeBytesMin(16 * SmallDisk.MIB)
+                .withSnapshots(new SnapshotCadence(1L << 30, 1L << 30, 100, 3_600_000)));
+        cluster.nodes.start("c");
+    }
+
+    private TopicCluster withRareSnapshots(List<String> voters, List<String> learners) throws Exception {
+        TopicCluster cluster = new TopicCluster(directory, voters, learners);
+        cluster.nodes.tuning(
+                cluster.nodes.tuning().withSnapshots(new SnapshotCadence(1L << 30, 1L << 30, 100, 3_600_000)));
+        for (String voter : voters) {
+            cluster.restart(voter);
+        }
+        cluster.awaitCaughtUp();
+        return cluster;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFeedThatOutgrowsAReplicasDiskStopsNeitherItNorOtherGroups(boolean isVoter) throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 64);
-                TopicCluster cluster = new TopicCluster(directory, List.of("a", "b", "c"), List.of())) {
-            cluster.nodes.lead("a");
-            cluster.nodes.tuning(cluster.nodes.tuning().withFreeBytesMin(16 * SmallDisk.MIB));
+                TopicCluster cluster = isVoter
+                        ? withRareSnapshots(List.of("a", "b", "c"), List.of())
+                        : withRareSnapshots(List.of("a"), List.of("c"))) {
+            outgrow(cluster);
+            cluster.awaitCaughtUp();
+            writeFeed(cluster, "more", 20);
             cluster.restart("c");
             cluster.awaitCaughtUp();
-            Path obstacle = block(cluster, "c");
-            writeFeed(cluster, "changes", 70);
 
-            Files.delete(obstacle);
+            Store store = cluster.store("c");
             eventually(
-                    "the replica waits for space",
-                    () -> cluster.store("c").segments().stallReason().orElse("").contains("space"));
-
-            assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(SmallDisk.MIB);
+                    "the repair waits",
+                    () -> store.repair().status(StoreCluster.GROUP).problem().contains("space"));
+            assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(32 * SmallDisk.MIB);
+            assertThat(TopicCluster.fetch(store, cluster.segments().getLast(), 39))
+                    .contains("more");
+            Replica own = store.start(new Membership("c/0", List.of("c"), List.of()));
+            assertThat(TestClient.untilApplied(() -> own, new TestClient().batch("SET k v"))
+                            .replies())
+                    .containsExactly(Reply.OK);
         }
     }
 
     @Test
-    void aStallIsNotBlamedOnSleep() throws Exception {
-        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("far"))) {
-            Store store = cluster.store("far");
-            Path obstacle = block(cluster, "far");
+    void aVoterKeepsRecordsInItsLogUntilAMajorityHasThem() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 64);
+                TopicCluster cluster = withRareSnapshots(List.of("a", "b", "c"), List.of())) {
+            outgrow(cluster, "b");
+
+            eventually(
+                    "the replica waits for space",
+                    () -> cluster.store("c").segments().stallReason().orElse("").contains("space"));
+            assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(SmallDisk.MIB);
+            long index = cluster.nodes.replica("c").appliedIndex();
+
+            cluster.nodes.start("b");
+            eventually("the replica continues", () -> cluster.nodes.replica("c").appliedIndex() > index);
+        }
+    }
+
+    @Test
+    void aVoterWhoseWriteFailsWaitsAndIsNotBlamedOnSleep() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.nodes.lead("a");
+            Store store = cluster.store("c");
+            Path obstacle = block(cluster, "c");
             cluster.produce("v", 0, 1);
             awaitStall(store);
 
@@ -176,30 +228,6 @@ final class SegmentPressureTest {
 
             Files.delete(obstacle);
             eventually("the stall ends", () -> store.segments().stallReason().isEmpty());
-        }
-    }
-
-    @Test
-    void aLearnerThatIsPausedDuringAStallResumesAndWritesTheRecords() throws Exception {
-        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("far"))) {
-            Store store = cluster.store("far");
-            Replica learner = cluster.nodes.replica("far");
-            Path obstacle = block(cluster, "far");
-            cluster.produce("v", 0, 1);
-            awaitStall(store);
-
-            store.walkMemory().heapBytes(4 << 20);
-            Replica own = store.start(new Membership("far/0", List.of("far"), List.of()));
-            var _ = TestClient.untilApplied(() -> own, new TestClient().batch("SETRANGE k 4000000 x"));
-            eventually("the learner is paused", () -> learner.state().isPaused() && learner.memoryBytes() == 0);
-            assertThat(learner.status().problem()).isEmpty();
-
-            Files.delete(obstacle);
-            store.walkMemory().heapBytes(1 << 30);
-            cluster.awaitMissing("far");
-            assertThat(cluster.file("far", cluster.segments().getFirst()))
-                    .content(ISO_8859_1)
-                    .contains("v0;");
         }
     }
 
@@ -213,6 +241,8 @@ final class SegmentPressureTest {
             cluster.run(new EnsureTopic(LARGE, 1));
             cluster.awaitCaughtUp();
             Replica voter = cluster.nodes.replica("c");
+            // Otherwise a majority would have the records, and the voter could skip them.
+            var _ = block(cluster, "b");
             Path obstacle = block(cluster, "c");
             long index = voter.appliedIndex();
 

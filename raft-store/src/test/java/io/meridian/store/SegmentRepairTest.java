@@ -267,8 +267,8 @@ final class SegmentRepairTest {
 
             cluster.nodes.depart("b");
 
-            awaitReason(cluster, "of which no reachable node has 1: start the nodes that are down, or give up");
-            assertThatThrownBy(() -> fetch(cluster.store("b"), lost, 0)).hasMessageContaining("before offset 2");
+            awaitReason(cluster, "of which no reachable node has 1: start the nodes that are down, or take");
+            assertThatThrownBy(() -> fetch(cluster.store("b"), lost, 0)).hasMessageContaining("offsets 0 to 1");
             assertThat(new Verifier(cluster.store("a"))
                             .verify(cluster.nodes.replica("a"))
                             .verdict())

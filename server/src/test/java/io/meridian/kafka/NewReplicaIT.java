@@ -93,7 +93,7 @@ final class NewReplicaIT {
 
             awaitText(operator, "verify?run=1", "of which no reachable node has 1");
             awaitText(operator, "doctor", "from offset 0 to 1 of partition 0 of topic clicks of database default");
-            awaitText(operator, "remove-node?name=us-2", "give up the records with DeleteRecords");
+            awaitText(operator, "remove-node?name=us-2", "take the files from a backup");
 
             try (Admin admin = KafkaClients.of(cluster, "us-1").admin()) {
                 admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(2)))

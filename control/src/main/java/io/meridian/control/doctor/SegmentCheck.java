@@ -59,8 +59,11 @@ public final class SegmentCheck {
                                 status.missingSegments(),
                                 Math.ceilDiv(status.missingBytes(), 1 << 20),
                                 status.problem().isEmpty() ? "" : ", and cannot store them: " + status.problem()),
-                "The node fetches them, and reads them from other nodes meanwhile. Do not wipe another node of the "
-                        + "group until it has finished. See docs/runbooks.md#missing-segments.");
+                (status.problem().isEmpty()
+                                ? "The node fetches them"
+                                : "Enlarge or repair its disk. It then fetches them")
+                        + ", and reads them from other nodes meanwhile. Wipe no other node, and delete no set-aside "
+                        + "folder, until it has finished. See docs/runbooks.md#missing-segments.");
     }
 
     private static Finding unavailable(MissingSegment lost, Replica replica, Catalog catalog) {
@@ -77,9 +80,10 @@ public final class SegmentCheck {
                                         .map(Database::name)
                                         .orElse("#" + lost.database()),
                                 lost.name().fileName()),
-                "Start the nodes that are down. If the file is lost everywhere, delete the partition's records up to "
-                        + "the last of these offsets with DeleteRecords, or wait for the retention. See "
-                        + "docs/runbooks.md#missing-segments.");
+                "Start the nodes that are down, and reconnect their region: the file is then repaired by itself. "
+                        + "Keep all data directories, set-aside folders and backups until it is, because one of them "
+                        + "may have the last copy. To take it from a backup or a removed node, see "
+                        + "docs/runbooks.md#if-no-node-has-a-segment.");
     }
 
     /** Wakes no database, so the partition of a sleeping one stays unknown. */

@@ -7,6 +7,9 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.store.backup.StoredSegment.Piece;
+import io.meridian.store.segment.Checkpoint;
+import io.meridian.store.segment.Extent;
+import io.meridian.store.segment.Extents;
 import io.meridian.store.segment.LostSegments;
 import io.meridian.store.segment.OfflineFolder;
 import io.meridian.store.segment.SegmentName;
@@ -110,53 +113,49 @@ public final class RecoveredSegments implements Closeable {
         sources.add(other);
     }
 
-    /** The segments of a state that a backup has left out. A restore writes no files for them. */
+    /** The ranges of a state's segments that a backup has left out. A restore writes the rest of their files. */
     public LostSegments lost(GroupState state) {
-        return new LostSegments(byName(neededBy(state)).entrySet().stream()
-                .filter(needed -> isLost(needed.getKey(), needed.getValue()))
-                .map(needed -> new LostSegments.Lost(needed.getKey().database(), needed.getValue()))
-                .toList());
+        List<LostSegments.Lost> lost = new ArrayList<>();
+        byName(neededBy(state)).forEach((name, segment) -> {
+            if (isLeftOut(name)) {
+                gapsOf(name, segment).forEach(gap -> lost.add(LostSegments.Lost.of(name.database(), segment, gap)));
+            }
+        });
+        return new LostSegments(lost);
     }
 
-    private boolean isLost(SegmentName name, Segment segment) {
-        return sources.stream().anyMatch(source -> source.leftOut.contains(name)) && !isAvailable(name, segment);
-    }
-
-    private Map<SegmentName, Segment> neededExceptLost(GroupState state) {
-        Map<SegmentName, Segment> needed = byName(neededBy(state));
-        needed.entrySet().removeIf(next -> isLost(next.getKey(), next.getValue()));
-        return needed;
+    private boolean isLeftOut(SegmentName name) {
+        return sources.stream().anyMatch(source -> source.leftOut.contains(name));
     }
 
     /** The databases of which some records are not available, although they are not {@linkplain #lost lost}. */
     public Set<Integer> incomplete(GroupState state) {
-        return neededExceptLost(state).entrySet().stream()
-                .filter(needed -> !isAvailable(needed.getKey(), needed.getValue()))
+        return byName(neededBy(state)).entrySet().stream()
+                .filter(needed -> !isLeftOut(needed.getKey())
+                        && !gapsOf(needed.getKey(), needed.getValue()).isEmpty())
                 .map(needed -> needed.getKey().database())
                 .collect(Collectors.toSet());
     }
 
-    private boolean isAvailable(SegmentName name, Segment segment) {
-        for (long position = 0; position < segment.length(); ) {
-            Optional<RecoveredSegments> source = sourceOf(name, position);
-            if (source.isEmpty()) {
-                return false;
-            }
-            position = source.get().endFrom(name, position);
-        }
-        return true;
-    }
-
-    private Optional<RecoveredSegments> sourceOf(SegmentName name, long position) {
+    /** The ranges of a segment that no source has. */
+    private List<Extent> gapsOf(SegmentName name, Segment segment) {
         return sources.stream()
-                .filter(source -> source.endFrom(name, position) > position)
-                .findFirst();
+                .map(source -> source.rangesOf(name))
+                .reduce(Extents.NONE, Extents::plus)
+                .gapsBefore(Checkpoint.endOf(segment));
     }
 
-    /** Where this recovery's own bytes from a position on end; at most that position if it has none. */
-    private long endFrom(SegmentName name, long position) {
+    private RecoveredSegments sourceOf(SegmentName name, long position) {
+        return sources.stream()
+                .filter(source -> source.rangesOf(name).endFrom(position) > position)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The ranges that this recovery has itself. */
+    private Extents rangesOf(SegmentName name) {
         StoredSegment start = stored.get(name);
-        return Math.max(start == null ? 0 : start.segment().length(), replayed.endFrom(name, position));
+        return replayed.rangesOf(name).plus(start == null ? Extents.NONE : start.ranges());
     }
 
     /** Reads all pieces that a state needs; throws {@link UnusableException} if any bytes are damaged or missing. */
@@ -178,8 +177,8 @@ public final class RecoveredSegments implements Closeable {
                 files.add(
                         name.database(),
                         segment,
-                        (position, bytesMax) ->
-                                sourceOf(name, position).orElseThrow().read(name, position, bytesMax));
+                        gapsOf(name, segment),
+                        (position, bytesMax) -> sourceOf(name, position).read(name, position, bytesMax));
                 replayed.remove(name);
             });
             files.finish();
@@ -197,7 +196,7 @@ public final class RecoveredSegments implements Closeable {
             throw new UnusableException("backup " + backup.id() + " and its archive lack records of database "
                     + lacking.get() + ". If it has moved since that backup, restore a --time before the move");
         }
-        Map<SegmentName, Segment> needed = neededExceptLost(state);
+        Map<SegmentName, Segment> needed = byName(neededBy(state));
         long total = needed.values().stream().mapToLong(Segment::length).sum();
         long done = 0;
         for (Map.Entry<SegmentName, Segment> next : needed.entrySet()) {
@@ -209,7 +208,7 @@ public final class RecoveredSegments implements Closeable {
 
     private Bytes read(SegmentName name, long position, int bytesMax) throws IOException {
         StoredSegment start = stored.get(name);
-        if (start == null || position >= start.segment().length()) {
+        if (start == null || start.ranges().endFrom(position) == position) {
             return replayed.read(name, position, bytesMax);
         }
         Piece piece = start.pieces().stream()

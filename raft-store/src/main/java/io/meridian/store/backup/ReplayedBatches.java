@@ -4,6 +4,8 @@ package io.meridian.store.backup;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.store.log.Folders;
+import io.meridian.store.segment.Extent;
+import io.meridian.store.segment.Extents;
 import io.meridian.store.segment.SegmentName;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,8 +15,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplayedBatches implements Closeable {
     private final RecoveredSleepers.Scratch scratch;
-    // The end of each range, by its start. A segment has several if its database has moved away and back.
-    private final Map<SegmentName, NavigableMap<Long, Long>> ranges = new HashMap<>();
+    // A segment has several ranges if its database has moved away and back.
+    private final Map<SegmentName, Extents> ranges = new HashMap<>();
     private @Nullable Path folder;
 
     ReplayedBatches(RecoveredSleepers.Scratch scratch) {
@@ -43,23 +43,18 @@ final class ReplayedBatches implements Closeable {
                 }
             }
         }
-        NavigableMap<Long, Long> known = ranges.computeIfAbsent(name, _ -> new TreeMap<>());
-        Map.Entry<Long, Long> previous = known.floorEntry(position);
-        boolean continues = previous != null && previous.getValue() >= position;
-        known.put(
-                continues ? known.floorKey(position) : position,
-                position + append.header().totalBytes());
+        ranges.put(
+                name,
+                rangesOf(name)
+                        .plus(Extent.between(append.before(), append.before().with(append.header()))));
     }
 
-    /** Where the range with a position ends; at most that position if there is none. */
-    long endFrom(SegmentName name, long position) {
-        NavigableMap<Long, Long> known = ranges.get(name);
-        Map.Entry<Long, Long> range = known == null ? null : known.floorEntry(position);
-        return range == null ? 0 : range.getValue();
+    Extents rangesOf(SegmentName name) {
+        return ranges.getOrDefault(name, Extents.NONE);
     }
 
     Bytes read(SegmentName name, long position, int bytesMax) throws IOException {
-        byte[] bytes = new byte[(int) Math.min(bytesMax, endFrom(name, position) - position)];
+        byte[] bytes = new byte[(int) Math.min(bytesMax, rangesOf(name).endFrom(position) - position)];
         try (RandomAccessFile file = new RandomAccessFile(pathOf(name).toFile(), "r")) {
             file.seek(position);
             file.readFully(bytes);

@@ -7,6 +7,9 @@ import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.Segment;
 import io.meridian.store.backup.StoredSegment.Piece;
 import io.meridian.store.backup.StoredSegment.Upload;
+import io.meridian.store.segment.Checkpoint;
+import io.meridian.store.segment.Extent;
+import io.meridian.store.segment.Extents;
 import io.meridian.store.segment.LostSegments;
 import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
@@ -17,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,14 +40,17 @@ public final class SegmentUpload {
     private final SharedSegments shared;
     private final HeldSegments source;
     private final ProgressListener progressListener;
-    private final long uploader = ThreadLocalRandom.current().nextLong();
+    private final long uploader = Upload.newUploader();
+    // The start of each segment that earlier backups have.
+    private Map<SegmentName, StoredSegment> reusable = Map.of();
     private long sentBytes;
+    private long totalBytes;
 
     /**
      * What a run has stored.
      *
-     * @param bytes the total length of the listed segments. If it is 0, there may be no list
-     * @param lost the segments that are left out of the list
+     * @param bytes the total length of the listed pieces. If it is 0, there may be no list
+     * @param lost the ranges that are left out
      */
     public record Result(long bytes, LostSegments lost) {}
 
@@ -57,7 +62,7 @@ public final class SegmentUpload {
     }
 
     /**
-     * Stores the segments and their list. It leaves out those that are lost, and throws if one is only unavailable.
+     * Stores the segments and their list. It leaves out ranges that are lost, and throws if one is only unavailable.
      *
      * @param list its name, which ends with {@link SharedSegments#LIST}
      */
@@ -70,31 +75,86 @@ public final class SegmentUpload {
             return new Result(0, LostSegments.NONE);
         }
         progressListener.report("comparing segments", 0, 0);
-        List<StoredSegment> claimed = claim(list, wanted);
-        List<StoredSegment> own = claimed.stream()
+        Map<SegmentName, StoredSegment> listed = new LinkedHashMap<>();
+        claim(list, wanted).forEach(stored -> listed.put(stored.name(), stored));
+        List<StoredSegment> own = listed.values().stream()
                 .filter(stored -> stored.uploads().getLast().uploader() == uploader)
                 .toList();
-        long total = own.stream()
+        totalBytes = own.stream()
                 .flatMap(stored -> stored.piecesOf(stored.uploads().size() - 1).stream())
                 .mapToLong(Piece::length)
                 .sum();
-        List<LostSegments.Lost> lost = new ArrayList<>();
         for (StoredSegment stored : own) {
             try {
-                send(stored, total);
+                send(stored, stored.uploads().size() - 1);
             } catch (LostSegmentException _) {
-                lost.add(new LostSegments.Lost(stored.database(), stored.segment()));
-                wanted.remove(stored.name());
+                sendIntactRanges(list, listed, stored);
             }
         }
-        if (!lost.isEmpty()) {
-            shared.writeList(
-                    list,
-                    claimed.stream()
-                            .filter(stored -> wanted.containsKey(stored.name()))
-                            .toList());
+        List<LostSegments.Lost> lost = new ArrayList<>();
+        wanted.forEach((name, segment) -> {
+            StoredSegment stored = listed.get(name);
+            (stored == null ? Extents.NONE : stored.ranges())
+                    .gapsBefore(Checkpoint.endOf(segment))
+                    .forEach(range -> lost.add(LostSegments.Lost.of(name.database(), segment, range)));
+        });
+        long bytes = listed.values().stream()
+                .flatMap(stored -> stored.pieces().stream())
+                .mapToLong(Piece::length)
+                .sum();
+        return new Result(bytes, new LostSegments(lost));
+    }
+
+    /** Replaces a segment in the list by one with holes, and sends the rest. Reading that may reveal more damage. */
+    private void sendIntactRanges(String list, Map<SegmentName, StoredSegment> listed, StoredSegment whole)
+            throws IOException {
+        StoredSegment start = reusable.get(whole.name());
+        List<Upload> known = start == null ? List.of() : start.uploads();
+        List<Extent> tried = null;
+        while (true) {
+            List<Extent> lost =
+                    source.lostRanges(whole.database(), whole.segment()).orElse(null);
+            if (lost == null) {
+                listed.remove(whole.name());
+                shared.writeList(list, List.copyOf(listed.values()));
+                return;
+            }
+            StoredSegment partial = new StoredSegment(whole.database(), around(lost, known, whole.segment()));
+            listed.put(whole.name(), partial);
+            shared.writeList(list, List.copyOf(listed.values()));
+            try {
+                for (int upload = known.size(); upload < partial.uploads().size(); upload++) {
+                    send(partial, upload);
+                }
+                return;
+            } catch (LostSegmentException more) {
+                if (lost.equals(tried)) {
+                    throw new IOException("a node lists records that it does not send: " + more.getMessage(), more);
+                }
+                tried = lost;
+            }
         }
-        return new Result(wanted.values().stream().mapToLong(Segment::length).sum(), new LostSegments(lost));
+    }
+
+    /** Continues the known uploads to the end of a segment, with a hole for each lost range. */
+    private static List<Upload> around(List<Extent> lost, List<Upload> known, Segment segment) {
+        // A new uploader, because the pieces of an abandoned upload may end with the same hash.
+        long sender = Upload.newUploader();
+        List<Upload> uploads = new ArrayList<>(known);
+        long reached = known.isEmpty() ? 0 : known.getLast().upTo().length();
+        for (Extent range : lost) {
+            if (range.start().position() > reached) {
+                uploads.add(new Upload(sender, range.start().prefixOf(segment)));
+            }
+            if (range.end().position() > reached) {
+                uploads.add(Upload.holeUpTo(range.end().prefixOf(segment)));
+                reached = range.end().position();
+            }
+        }
+        if (reached < segment.length()) {
+            uploads.add(new Upload(sender, segment));
+        }
+        return uploads;
     }
 
     /** Whether any piece has been stored, in which case the list is worth keeping after a failure. */
@@ -107,7 +167,7 @@ public final class SegmentUpload {
         for (int attempt = 0; attempt < CLAIM_ATTEMPTS; attempt++) {
             Set<String> others = new HashSet<>(shared.lists());
             others.remove(list);
-            Map<SegmentName, StoredSegment> reusable = reusableFrom(others, wanted);
+            reusable = reusableFrom(others, wanted);
             List<StoredSegment> claimed = new ArrayList<>();
             wanted.forEach((name, segment) -> {
                 StoredSegment known = reusable.get(name);
@@ -165,6 +225,7 @@ public final class SegmentUpload {
     private static StoredSegment presentStart(StoredSegment stored, Set<String> present, long length) {
         int count = 0;
         while (count < stored.uploads().size()
+                && !stored.uploads().get(count).isHole()
                 && stored.uploads().get(count).upTo().length() <= length
                 && stored.piecesOf(count).stream().map(Piece::name).allMatch(present::contains)) {
             count++;
@@ -179,9 +240,9 @@ public final class SegmentUpload {
                 : source.startsWith(start.database(), start.segment());
     }
 
-    /** Writes the pieces of a segment's last upload. */
-    private void send(StoredSegment stored, long totalBytes) throws IOException {
-        int upload = stored.uploads().size() - 1;
+    /** Writes the pieces of one upload. */
+    private void send(StoredSegment stored, int upload) throws IOException {
+        Segment end = stored.uploads().get(upload).upTo();
         Segment seen = stored.before(upload);
         Bytes unsent = Bytes.EMPTY;
         for (Piece piece : stored.piecesOf(upload)) {
@@ -189,8 +250,8 @@ public final class SegmentUpload {
             byte[] content = new byte[piece.length()];
             for (int filled = 0; filled < content.length; ) {
                 if (unsent.isEmpty()) {
-                    unsent = source.read(stored.database(), stored.segment(), seen.endOffset());
-                    seen = after(seen, unsent, stored);
+                    unsent = source.read(stored.database(), end, seen.endOffset());
+                    seen = after(seen, unsent, end, stored.name());
                 }
                 int count = Math.min(unsent.length(), content.length - filled);
                 unsent.slice(0, count).copyTo(content, filled);
@@ -203,13 +264,13 @@ public final class SegmentUpload {
     }
 
     /** Follows the hash through some batches. Throws if there are none, or if they end with another hash. */
-    private static Segment after(Segment before, Bytes batches, StoredSegment stored) throws IOException {
+    private static Segment after(Segment before, Bytes batches, Segment end, SegmentName name) throws IOException {
         Segment seen = before;
         while (seen.length() - before.length() < batches.length()) {
             seen = seen.with(BatchHeader.of(batches.slice((int) (seen.length() - before.length()), batches.length())));
         }
-        if (batches.isEmpty() || (seen.length() >= stored.segment().length() && !stored.holds(seen))) {
-            throw new IOException("the batches of " + stored.name().fileName() + " do not match the segment's hash");
+        if (batches.isEmpty() || (seen.length() >= end.length() && seen.hash() != end.hash())) {
+            throw new IOException("the batches of " + name.fileName() + " do not match the segment's hash");
         }
         return seen;
     }

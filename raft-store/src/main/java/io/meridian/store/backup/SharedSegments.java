@@ -101,21 +101,25 @@ public final class SharedSegments {
     }
 
     /**
-     * Passes on a segment's batches, and throws {@link UnusableException} unless all are intact. The segment's hash is
-     * compared only after the last one.
+     * Passes on a segment's batches, skipping its holes, and throws {@link UnusableException} unless all are intact.
+     * The hash is compared only at the end of each upload.
      */
     public void read(StoredSegment stored, Consumer<Bytes> batches) throws IOException {
         List<Piece> pieces = stored.pieces();
         InputStream in = new PartsStream(pieces.size(), number -> get(pieces.get(number)));
         Segment seen = stored.before(0);
         try {
-            while (seen.length() < stored.segment().length()) {
-                Bytes batch = nextBatch(in, stored.segment().length() - seen.length());
-                batches.accept(batch);
-                seen = seen.with(BatchHeader.of(batch));
-            }
-            if (!stored.holds(seen)) {
-                throw new CorruptBytesException("its batches do not match their hash");
+            for (StoredSegment.Upload upload : stored.uploads()) {
+                Segment end = upload.upTo();
+                while (!upload.isHole() && seen.length() < end.length()) {
+                    Bytes batch = nextBatch(in, end.length() - seen.length());
+                    batches.accept(batch);
+                    seen = seen.with(BatchHeader.of(batch));
+                }
+                if (!upload.isHole() && seen.hash() != end.hash()) {
+                    throw new CorruptBytesException("its batches do not match their hash");
+                }
+                seen = end;
             }
         } catch (CorruptBytesException corrupt) {
             throw new UnusableException(

@@ -2,11 +2,14 @@
 package io.meridian.store.backup;
 
 import io.meridian.engine.segment.Segment;
+import io.meridian.store.segment.Extent;
+import io.meridian.store.segment.Extents;
 import io.meridian.store.segment.SegmentName;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +29,22 @@ public record StoredSegment(int database, List<Upload> uploads) {
      * @param uploader random, so that a name which retention has found unused is never written again
      * @param upTo the segment as that backup has seen it
      */
-    public record Upload(long uploader, Segment upTo) {}
+    public record Upload(long uploader, Segment upTo) {
+        private static final long NOBODY = 0;
+
+        /** Stands for bytes that no node had, and has no pieces. From feature level 4. */
+        static Upload holeUpTo(Segment upTo) {
+            return new Upload(NOBODY, upTo);
+        }
+
+        static long newUploader() {
+            return ThreadLocalRandom.current().nextLong() | 1;
+        }
+
+        boolean isHole() {
+            return uploader == NOBODY;
+        }
+    }
 
     /** One file in the target, and the bytes of the segment that it holds. */
     record Piece(String name, long position, int length) {}
@@ -53,6 +71,17 @@ public record StoredSegment(int database, List<Upload> uploads) {
                 : uploads.get(upload - 1).upTo;
     }
 
+    /** The ranges that are not holes. */
+    Extents ranges() {
+        Extents ranges = Extents.NONE;
+        for (int upload = 0; upload < uploads.size(); upload++) {
+            if (!uploads.get(upload).isHole()) {
+                ranges = ranges.plus(Extent.between(before(upload), uploads.get(upload).upTo));
+            }
+        }
+        return ranges;
+    }
+
     List<Piece> pieces() {
         List<Piece> all = new ArrayList<>();
         for (int upload = 0; upload < uploads.size(); upload++) {
@@ -64,7 +93,7 @@ public record StoredSegment(int database, List<Upload> uploads) {
     List<Piece> piecesOf(int upload) {
         List<Piece> pieces = new ArrayList<>();
         String name = nameOf(uploads.get(upload));
-        long end = uploads.get(upload).upTo.length();
+        long end = uploads.get(upload).isHole() ? 0 : uploads.get(upload).upTo.length();
         for (long at = before(upload).length(); at < end; at += GroupFiles.FILE_BYTES) {
             pieces.add(new Piece(name + "-" + pieces.size(), at, (int) Math.min(GroupFiles.FILE_BYTES, end - at)));
         }

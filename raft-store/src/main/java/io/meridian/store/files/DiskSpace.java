@@ -37,6 +37,7 @@ public final class DiskSpace {
     private final AtomicLong snapshotBytes = new AtomicLong();
     private final AtomicLong reservedBytes = new AtomicLong();
     private final AtomicLong replayBytes = new AtomicLong();
+    private final AtomicLong unmeasuredBytes = new AtomicLong();
     private final AtomicInteger stalledReplicas = new AtomicInteger();
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean isFull;
@@ -154,9 +155,16 @@ public final class DiskSpace {
         return Math.max(0, bytes + freeBytesMin / 8 - freeBytes);
     }
 
-    /** Like {@link #hasSpaceAsLastResort}, but cheap enough for each write to a segment. */
-    public boolean hasSpaceForRecords(long bytes) throws IOException {
-        return (bytes < LARGE_WRITE_BYTES && !isShort()) || hasSpaceAsLastResort(bytes);
+    /**
+     * Whether records fit without getting near any threshold, so that all replicas of the node go on accepting entries.
+     * Cheap enough for each write to a segment.
+     */
+    public boolean hasSpareSpaceFor(long bytes) throws IOException {
+        if (unmeasuredBytes.addAndGet(bytes) >= LARGE_WRITE_BYTES) {
+            unmeasuredBytes.set(0);
+            refresh();
+        }
+        return freeBytes - bytes >= 2 * freeBytesMin + freeBytesMin / 4;
     }
 
     /** Whether a replica may accept this many bytes of entries from its leader. */

@@ -13,13 +13,28 @@ import io.meridian.engine.segment.Segment;
  * @param endOffset all earlier records have lower offsets
  * @param hash see {@link Segment#chain}
  */
-record Checkpoint(long position, long endOffset, long maxTimestamp, long hash) {
+public record Checkpoint(long position, long endOffset, long maxTimestamp, long hash) {
     static final Checkpoint START = new Checkpoint(0, Long.MIN_VALUE, Long.MIN_VALUE, 0);
 
-    static Checkpoint endOf(Segment segment) {
+    public static Checkpoint endOf(Segment segment) {
         return segment.length() == 0
                 ? START
                 : new Checkpoint(segment.length(), segment.endOffset(), segment.maxTimestamp(), segment.hash());
+    }
+
+    /** The part of a segment that ends at this checkpoint. */
+    public Segment prefixOf(Segment whole) {
+        return position == whole.length()
+                ? whole
+                : new Segment(
+                        whole.id(),
+                        whole.baseOffset(),
+                        Math.max(whole.baseOffset(), endOffset),
+                        position,
+                        hash,
+                        maxTimestamp,
+                        whole.createdMillis(),
+                        false);
     }
 
     /** The checkpoint after the batch that starts at this one. */

@@ -10,10 +10,10 @@ import java.util.List;
  *
  * @param all in order; none is empty, and no two touch
  */
-record Extents(List<Extent> all) {
-    static final Extents NONE = new Extents(List.of());
+public record Extents(List<Extent> all) {
+    public static final Extents NONE = new Extents(List.of());
 
-    Extents plus(Extent added) {
+    public Extents plus(Extent added) {
         List<Extent> result = new ArrayList<>(all.size() + 1);
         Checkpoint start = added.start();
         Checkpoint end = added.end();
@@ -30,7 +30,7 @@ record Extents(List<Extent> all) {
         return new Extents(result);
     }
 
-    Extents plus(Extents added) {
+    public Extents plus(Extents added) {
         Extents result = this;
         for (Extent extent : added.all) {
             result = result.plus(extent);
@@ -52,6 +52,14 @@ record Extents(List<Extent> all) {
         return new Extents(result);
     }
 
+    /** Where the range with a position ends; that position if there is none. */
+    public long endFrom(long position) {
+        return all.stream()
+                .filter(extent -> extent.start().position() <= position)
+                .mapToLong(extent -> extent.end().position())
+                .reduce(position, Math::max);
+    }
+
     boolean covers(Extent range) {
         return all.stream()
                 .anyMatch(extent ->
@@ -59,7 +67,7 @@ record Extents(List<Extent> all) {
     }
 
     /** The ranges before a checkpoint that this set lacks. */
-    List<Extent> gapsBefore(Checkpoint end) {
+    public List<Extent> gapsBefore(Checkpoint end) {
         Extents gaps = end.position() == 0 ? NONE : NONE.plus(new Extent(Checkpoint.START, end));
         for (Extent extent : all) {
             gaps = gaps.minus(extent);

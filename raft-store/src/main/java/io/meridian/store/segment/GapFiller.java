@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Makes the missing ranges of a segment valid, if the file has the right bytes there or a source provides them. The
@@ -59,11 +60,11 @@ final class GapFiller {
     }
 
     /** See {@link SegmentFolder#repair}. */
-    void fill(int database, Segment segment, SegmentFolder.Source source) throws IOException {
+    void fill(int database, Segment segment, List<Extent> lost, SegmentFolder.Source source) throws IOException {
         recover(database, segment);
         SegmentFile file = files.acquireOrAdd(new SegmentName(database, segment.id()));
         try {
-            for (Extent gap : files.gapsOf(database, segment)) {
+            for (Extent gap : file.valid().plus(new Extents(lost)).gapsBefore(Checkpoint.endOf(segment))) {
                 copy(source, file, gap);
             }
         } finally {

@@ -2,13 +2,28 @@
 package io.meridian.store.segment;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchHeader;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Answers queries from the valid ranges of a folder's files. Damage that it finds becomes missing. Thread-safe. */
 final class LocalReads {
     /** Verified batches, and their position in the file. */
-    record Run(long position, Bytes batches) {}
+    record Run(long position, Bytes batches) {
+        /** The base offset of the first batch, if there is one. */
+        OptionalLong baseOffset() {
+            return batches.isEmpty()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(BatchHeader.of(batches).baseOffset());
+        }
+
+        /** Up to this many bytes from a position of the file. */
+        Bytes bytesAt(long at, int bytesMax) {
+            int from = (int) (at - position);
+            return batches.slice(from, from + Math.min(bytesMax, batches.length() - from));
+        }
+    }
 
     private final SegmentFiles files;
 

@@ -5,14 +5,28 @@ import io.meridian.engine.segment.Segment;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The segments that a backup has left out, because no replica had all of their bytes. */
+/** The ranges of segments that a backup has left out, because no node had them. */
 public record LostSegments(List<Lost> all) {
     public static final LostSegments NONE = new LostSegments(List.of());
 
     private static final int SUMMARIZED_MAX = 10;
 
-    /** One of them. */
+    /** One of them, as a segment that has the id of the file, and the offsets and length of the range. */
     public record Lost(int database, Segment segment) {
+        public static Lost of(int database, Segment whole, Extent range) {
+            return new Lost(
+                    database,
+                    new Segment(
+                            whole.id(),
+                            Math.max(whole.baseOffset(), range.start().endOffset()),
+                            range.end().endOffset(),
+                            range.bytes(),
+                            range.end().hash(),
+                            range.end().maxTimestamp(),
+                            whole.createdMillis(),
+                            true));
+        }
+
         public SegmentName name() {
             return new SegmentName(database, segment.id());
         }

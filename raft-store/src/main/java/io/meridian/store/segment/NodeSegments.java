@@ -5,24 +5,38 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.store.time.NodeClock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The segment folders of all replicas of a node, with their shared limits of open files and index memory. It reads from
  * the local replica if that has the bytes, and otherwise from other nodes. Thread-safe.
  */
 public final class NodeSegments implements SegmentReader {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSegments.class);
+
     private static final int IDLE_FILES_MAX = 1_024;
+
+    /** How many files outside the replicas are remembered, so that each chunk need not scan its file again. */
+    private static final int SET_ASIDE_MAX = 16;
 
     /** About 14 MB of heap, which index 32 GiB at the full density. */
     static final int CHECKPOINTS_MAX = 1 << 18;
@@ -33,6 +47,17 @@ public final class NodeSegments implements SegmentReader {
     private final AtomicLong checkpoints = new AtomicLong();
     private final Map<String, SegmentFolder> folders = new ConcurrentHashMap<>();
     private volatile @Nullable SegmentReader peers;
+
+    private volatile Places places = List::of;
+    // Least recently used first. Guarded by its monitor.
+    private final SequencedMap<FileVersion, SetAsideSegment> setAside = new LinkedHashMap<>();
+
+    /** Lists the folders of the node that may have segment files. They need not exist. */
+    public interface Places {
+        List<Path> folders() throws IOException;
+    }
+
+    private record FileVersion(Path path, long size, FileTime modified) {}
 
     private interface Read<T> {
         T from(SegmentReader reader) throws IOException;
@@ -47,6 +72,11 @@ public final class NodeSegments implements SegmentReader {
     /** Sets where bytes are read that no local replica has. */
     public void fallBackOn(SegmentReader otherNodes) {
         peers = otherNodes;
+    }
+
+    /** Sets where files are looked for that no running replica has. */
+    public void searchIn(Places everywhere) {
+        places = everywhere;
     }
 
     /** Creates a replica's folder, which must be {@linkplain #open opened} before it is used. */
@@ -78,6 +108,38 @@ public final class NodeSegments implements SegmentReader {
                         !other.getKey().equals(group) && other.getValue().hasFile(name))
                 .map(Map.Entry::getValue);
         return Stream.concat(folder(group).stream(), others).toList();
+    }
+
+    /** The files of a segment that belong to no running replica. Blocks. */
+    public List<SegmentSource> setAsideCopiesOf(SegmentName name) throws IOException {
+        List<SegmentSource> found = new ArrayList<>();
+        Set<String> inUse =
+                folders.values().stream().map(folder -> folder.pathOf(name)).collect(Collectors.toSet());
+        for (Path folder : places.folders()) {
+            Path file = folder.resolve(name.fileName());
+            try {
+                if (!inUse.contains(file.toString()) && Files.isRegularFile(file)) {
+                    found.add(setAsideCopy(folder, name));
+                }
+            } catch (IOException failed) {
+                LOG.warn("{} may have missing records, but cannot be read: {}", file, failed.toString());
+            }
+        }
+        return found;
+    }
+
+    private SetAsideSegment setAsideCopy(Path folder, SegmentName name) throws IOException {
+        Path file = folder.resolve(name.fileName());
+        FileVersion version = new FileVersion(file, Files.size(file), Files.getLastModifiedTime(file));
+        synchronized (setAside) {
+            SetAsideSegment known = setAside.get(version);
+            SetAsideSegment copy = known == null ? new SetAsideSegment(folder, name) : known;
+            setAside.putLast(version, copy);
+            if (setAside.size() > SET_ASIDE_MAX) {
+                setAside.pollFirstEntry();
+            }
+            return copy;
+        }
     }
 
     @Override

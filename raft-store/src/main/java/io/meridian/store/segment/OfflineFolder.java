@@ -4,6 +4,7 @@ package io.meridian.store.segment;
 import io.meridian.engine.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Fills the segment folder of a replica that has not started yet, as a restore does. Not thread-safe. */
@@ -16,9 +17,9 @@ public final class OfflineFolder implements AutoCloseable {
         this.files = new SegmentFiles(new FileSystemDisk(folder, new OpenFiles(1)), new AtomicLong(), _ -> {});
     }
 
-    /** Copies a segment, reads it back against its hash and checksums, and syncs it. */
-    public void add(int database, Segment segment, SegmentFolder.Source source) throws IOException {
-        new GapFiller(files).fill(database, segment, source);
+    /** Copies a segment except for its lost ranges, reads it back against its hash and checksums, and syncs it. */
+    public void add(int database, Segment segment, List<Extent> lost, SegmentFolder.Source source) throws IOException {
+        new GapFiller(files).fill(database, segment, lost, source);
         SegmentFile file = files.acquireOrAdd(new SegmentName(database, segment.id()));
         // Nothing thins the indexes here, so they would grow with the records.
         file.clearIndex();

@@ -16,12 +16,20 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the batches of applied entries to their files, without a sync: the log has them until the next snapshot.
  * Applier thread only, except where noted.
+ *
+ * <p>A small entry can yield large records, and the leader knows only whether a majority has space. Batches that would
+ * take the space of the node's other work are therefore skipped, and count as missing, unless the group needs them.
  */
 public final class SegmentAppender {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentAppender.class);
+
+    private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final int BUFFER_BYTES = 256 << 10;
     private static final long WAIT_SECONDS = 5;
 
@@ -35,15 +43,18 @@ public final class SegmentAppender {
     private volatile long phase;
 
     private volatile boolean isUsed;
+    private volatile boolean isShortOfSpace;
     private volatile @Nullable IOException retriedFailure;
 
     // Allocated at the first write, because most groups have no topics.
     private @Nullable ByteBuffer buffer;
+    private long loggedNanos;
 
     SegmentAppender(SegmentFiles files, SegmentOwner owner, NodeClock clock) {
         this.files = files;
         this.owner = owner;
         this.clock = clock;
+        this.loggedNanos = clock.nanos() - LOG_NANOS;
     }
 
     /** Call it before an entry changes the state, and {@link #endEntry} afterwards, whatever happens. */
@@ -61,8 +72,8 @@ public final class SegmentAppender {
     }
 
     /**
-     * Writes an entry's batches. It retries a failed write for as long as the replica runs: if it went on without the
-     * batches, so might all replicas, and the next snapshot would discard the last copy with the log.
+     * Writes or skips an entry's batches. A voter retries a failed write for as long as it runs: if it went on without
+     * the batches, so might all voters, and the next snapshot would discard the last copy with the log.
      */
     public void write(List<SegmentAppend> appends) throws IOException {
         if (appends.isEmpty()) {
@@ -109,18 +120,52 @@ public final class SegmentAppender {
         }
     }
 
-    /** Returns why the write has failed; null if it has not. */
+    /** Returns why the batches were neither written nor skipped; null if they were. */
     private @Nullable IOException tryWrite(SegmentFile file, List<SegmentAppend> appends) {
-        inProgress.begin();
         try {
-            requireSpace(file, appends);
-            writeTo(file, appends);
+            // Set before the others are asked, so that two voters never wait for each other.
+            isShortOfSpace = !owner.hasSpareSpaceFor(bytesOf(appends));
+            if (isShortOfSpace && !isRewrite(file, appends) && (!owner.isVoter() || owner.doOthersHaveEntry())) {
+                skip(file, "the disk is short of space");
+                return null;
+            }
+            inProgress.begin();
+            try {
+                requireSpace(file, appends);
+                writeTo(file, appends);
+            } finally {
+                inProgress.end();
+            }
             return null;
         } catch (IOException failed) {
+            if (!owner.isVoter()) {
+                skip(file, failed.toString());
+                return null;
+            }
             return new IOException(
                     files.disk().path(file.fileName()) + " cannot be written: " + failed.getMessage(), failed);
-        } finally {
-            inProgress.end();
+        }
+    }
+
+    /** Whether a replay finds the batches in the file, so that they take no space. A skipped range is a hole. */
+    private boolean isRewrite(SegmentFile file, List<SegmentAppend> appends) throws IOException {
+        SegmentAppend last = appends.getLast();
+        if (last.before().length() + last.header().totalBytes() > file.size()) {
+            return false;
+        }
+        byte[] found = new byte[last.header().bytes().length()];
+        files.disk().read(file.fileName(), last.before().length(), found, found.length);
+        return Bytes.of(found).equals(last.header().bytes());
+    }
+
+    private void skip(SegmentFile file, String reason) {
+        files.changed();
+        if (clock.nanos() - loggedNanos >= LOG_NANOS) {
+            loggedNanos = clock.nanos();
+            LOG.warn(
+                    "records are not written to {}: {}. They are read from other nodes, and fetched later",
+                    files.disk().path(file.fileName()),
+                    reason);
         }
     }
 
@@ -129,7 +174,7 @@ public final class SegmentAppender {
         long bytes = bytesOf(appends);
         // A replay overwrites what the file already has.
         long growth = Math.min(bytes, appends.getFirst().before().length() + bytes - file.size());
-        if (growth > 0 && !owner.hasSpaceFor(growth)) {
+        if (isShortOfSpace && growth > 0 && !owner.hasSpaceFor(growth)) {
             throw new IOException("too little space is left on the disk");
         }
     }
@@ -197,6 +242,19 @@ public final class SegmentAppender {
         } finally {
             waiters.decrementAndGet();
         }
+    }
+
+    /**
+     * Whether the replica has space for records, and has dealt with those of the entries that the caller has seen. It
+     * waits only for a write that is going well. Any other thread.
+     */
+    public boolean keepsUp() throws InterruptedIOException {
+        long seen = phase;
+        if (isShortOfSpace || retriedFailure != null) {
+            return false;
+        }
+        awaitEntry();
+        return seen % 2 == 0 || phase != seen;
     }
 
     /** Whether any entry has had batches since the replica started. Any thread. */

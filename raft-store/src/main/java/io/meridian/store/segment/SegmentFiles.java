@@ -43,14 +43,7 @@ final class SegmentFiles {
         for (String fileName : names) {
             SegmentName name = SegmentName.parse(fileName).orElse(null);
             if (name != null) {
-                long size = disk.size(fileName);
-                ExtentList.Entry entry = listed.getOrDefault(name, ExtentList.Entry.NONE);
-                List<Extent> complete = entry.extents().all().stream()
-                        .filter(extent -> extent.end().position() <= size)
-                        .toList();
-                SegmentFile file = new SegmentFile(name, size, new Extents(complete), nodeCheckpoints);
-                file.firstHash(entry.firstHash());
-                files.put(name, file);
+                var _ = add(name, listed);
             }
         }
         isListStale = listed.entrySet().stream()
@@ -61,6 +54,23 @@ final class SegmentFiles {
         } catch (IOException failed) {
             LOG.warn("{} cannot be written: {}", disk.path(ExtentList.NAME), failed.toString());
         }
+    }
+
+    /** Finds one file of a folder that no replica uses, and writes nothing. */
+    SegmentFile openOnly(SegmentName name) throws IOException {
+        return add(name, disk.names().contains(ExtentList.NAME) ? readList() : Map.of());
+    }
+
+    private SegmentFile add(SegmentName name, Map<SegmentName, ExtentList.Entry> listed) throws IOException {
+        long size = disk.size(name.fileName());
+        ExtentList.Entry entry = listed.getOrDefault(name, ExtentList.Entry.NONE);
+        List<Extent> complete = entry.extents().all().stream()
+                .filter(extent -> extent.end().position() <= size)
+                .toList();
+        SegmentFile file = new SegmentFile(name, size, new Extents(complete), nodeCheckpoints);
+        file.firstHash(entry.firstHash());
+        files.put(name, file);
+        return file;
     }
 
     private Map<SegmentName, ExtentList.Entry> readList() throws IOException {
@@ -109,7 +119,7 @@ final class SegmentFiles {
         }
     }
 
-    private Extents validOf(SegmentName name) {
+    Extents validOf(SegmentName name) {
         SegmentFile file = files.get(name);
         return file == null ? Extents.NONE : file.valid();
     }

@@ -2,9 +2,7 @@
 package io.meridian.store.segment;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
-import io.meridian.engine.segment.SegmentReader;
 import io.meridian.store.segment.LocalReads.Run;
 import io.meridian.store.time.NodeClock;
 import java.io.IOException;
@@ -20,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Thread-safe. Methods block on the disk unless they say otherwise, and must be called without the group's lock.
  */
-public final class SegmentFolder implements SegmentReader {
+public final class SegmentFolder implements SegmentSource {
     private final SegmentOwner owner;
     private final SegmentFiles files;
     private final SegmentAppender writer;
@@ -82,33 +80,28 @@ public final class SegmentFolder implements SegmentReader {
 
     @Override
     public Bytes read(Location location, Range range) throws IOException {
-        return read(location, new BatchQuery.ByOffset(range));
+        return read(location, new BatchQuery.ByOffset(range)).batches();
     }
 
     @Override
     public OptionalLong findByTime(Location location, long fromOffset, long millis) throws IOException {
-        Bytes batch = read(location, new BatchQuery.ByTime(fromOffset, millis));
-        return batch.isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(BatchHeader.of(batch).baseOffset());
+        return read(location, new BatchQuery.ByTime(fromOffset, millis)).baseOffset();
     }
 
-    private Bytes read(Location location, BatchQuery query) throws IOException {
+    private Run read(Location location, BatchQuery query) throws IOException {
         Segment segment = location.segment();
         if (query.skipsAllBefore(Checkpoint.endOf(segment))) {
-            return Bytes.EMPTY;
+            return new Run(segment.length(), Bytes.EMPTY);
         }
         SegmentName name = new SegmentName(location.database(), segment.id());
         if (!files.gapsOf(location.database(), segment).isEmpty()) {
             writer.awaitEntry();
             gaps.recover(location.database(), segment);
         }
-        return reads.read(name, segment.length(), query)
-                .orElseThrow(() -> missing(name))
-                .batches();
+        return reads.read(name, segment.length(), query).orElseThrow(() -> missing(name));
     }
 
-    /** Reads from one to {@code bytesMax} verified bytes of a file, for a copy of it. */
+    @Override
     public Bytes readBytes(int database, long id, long position, int bytesMax) throws IOException {
         if (position < 0 || bytesMax < 1) {
             throw new IllegalArgumentException("cannot read " + bytesMax + " bytes at " + position);
@@ -120,15 +113,15 @@ public final class SegmentFolder implements SegmentReader {
             writer.awaitEntry();
             found = reads.read(name, Long.MAX_VALUE, query);
         }
-        Run run = found.orElseThrow(() -> missing(name));
-        int from = (int) (position - run.position());
-        return run.batches().slice(from, from + Math.min(bytesMax, run.batches().length() - from));
+        return found.orElseThrow(() -> missing(name)).bytesAt(position, bytesMax);
     }
 
-    /**
-     * Whether this replica's copy of a segment is known to start with the batches of the given one. After a failover,
-     * replicas of the old epoch may have appended other batches under the same id.
-     */
+    @Override
+    public Extents validRanges(SegmentName name) {
+        return files.validOf(name);
+    }
+
+    @Override
     public boolean sharesHistory(int database, Segment segment) throws IOException {
         SegmentName name = new SegmentName(database, segment.id());
         Checkpoint end = Checkpoint.endOf(segment);
@@ -146,6 +139,10 @@ public final class SegmentFolder implements SegmentReader {
     /** The segments that have a file here. Never blocks. */
     public List<SegmentName> names() {
         return files.all().stream().map(SegmentFile::name).toList();
+    }
+
+    String pathOf(SegmentName name) {
+        return files.disk().path(name.fileName());
     }
 
     boolean hasFile(SegmentName name) {
@@ -188,8 +185,13 @@ public final class SegmentFolder implements SegmentReader {
      * were not finished stay missing. One thread at a time for each segment.
      */
     public void repair(int database, Segment segment, Source source) throws IOException {
+        repair(database, segment, List.of(), source);
+    }
+
+    /** Repairs all but the ranges that the source lacks too. */
+    public void repair(int database, Segment segment, List<Extent> lost, Source source) throws IOException {
         writer.awaitEntry();
-        gaps.fill(database, segment, source);
+        gaps.fill(database, segment, lost, source);
     }
 
     /** Keeps all files, also those that the state ceases to name, for a backup or a move. */

@@ -30,7 +30,16 @@ public interface SegmentOwner {
 
     boolean isShortOfSpace();
 
-    /** Whether a file may grow by this many bytes. Applier thread only. */
+    /** Whether this many bytes of records leave enough space for all other work of the node. Applier thread only. */
+    boolean hasSpareSpaceFor(long bytes) throws IOException;
+
+    /** Whether the group counts on this replica for the durability of its writes. */
+    boolean isVoter();
+
+    /** Whether a majority of the voters has the current entry's records without this one. Applier thread only. */
+    boolean doOthersHaveEntry();
+
+    /** Whether a file may grow by this many bytes as a last resort. Applier thread only. */
     boolean hasSpaceFor(long bytes) throws IOException;
 
     /** Pauses after a failed write; returns false if the replica is stopping. Applier thread only. */

@@ -24,6 +24,8 @@ import io.meridian.engine.testing.Batches;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.store.log.LogRecord;
+import io.meridian.store.segment.Extent;
+import io.meridian.store.segment.Extents;
 import io.meridian.store.segment.SegmentName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -49,6 +51,10 @@ final class History implements Source {
 
     /** The ids of the segments that no replica has. */
     final Set<Long> lostSegments = new HashSet<>();
+
+    final Set<LostBatch> lostBatches = new HashSet<>();
+
+    record LostBatch(long segmentId, long baseOffset) {}
 
     /** The ids of the sleeping databases whose files no replica has. */
     final Set<Integer> lostSleepers = new HashSet<>();
@@ -301,13 +307,31 @@ final class History implements Source {
         return new HeldSegments() {
             @Override
             public Bytes read(int database, Segment segment, long fromOffset) throws LostSegmentException {
-                if (lostSegments.contains(segment.id())) {
+                if (lostSegments.contains(segment.id())
+                        || lostBatches.contains(new LostBatch(segment.id(), fromOffset))) {
                     throw new LostSegmentException("it is lost");
                 }
                 return batchesOf(new SegmentName(database, segment.id())).stream()
                         .filter(batch -> BatchHeader.of(batch).endOffset() > fromOffset)
                         .findFirst()
                         .orElseThrow();
+            }
+
+            @Override
+            public Optional<List<Extent>> lostRanges(int database, Segment segment) {
+                if (lostSegments.contains(segment.id())) {
+                    return Optional.empty();
+                }
+                Extents lost = Extents.NONE;
+                Segment seen = Segment.empty(segment.id(), segment.baseOffset(), 0);
+                for (Bytes batch : batchesOf(new SegmentName(database, segment.id()))) {
+                    Segment next = seen.with(BatchHeader.of(batch));
+                    if (lostBatches.contains(new LostBatch(segment.id(), seen.endOffset()))) {
+                        lost = lost.plus(Extent.between(seen, next));
+                    }
+                    seen = next;
+                }
+                return Optional.of(lost.all());
             }
 
             @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -167,14 +169,49 @@ final class SegmentBackupsTest extends BackupFixture {
 
         RestorePoint latest = RestorePoint.ofIndex(history.appliedIndex());
         Map<String, Bytes> others = new HashMap<>(history.segmentFiles());
-        others.remove(file);
+        Bytes whole = others.getOrDefault(file, Bytes.EMPTY);
+        byte[] withHole = whole.toArray().clone();
+        Arrays.fill(withHole, 0, BatchHeader.of(whole).totalBytes(), (byte) 0);
+        others.put(file, Bytes.of(withHole));
         assertRestores(latest, others);
         try (Recovery.Recovered recovered = recover(latest)) {
             assertThat(recovered.segments().lost(recovered.state()).describe())
-                    .endsWith(": offsets 0 to 1 of database 0 (" + file + ")");
+                    .endsWith(": offsets 0 to 0 of database 0 (" + file + ")");
         }
 
         history.lostSegments.clear();
+        assertRestores(RestorePoint.ofBackup(backUp(history).id()), history.segmentFiles());
+    }
+
+    @Test
+    void aPartlyLostSegmentKeepsWhatAnyNodeOrAnEarlierBackupHas() throws IOException {
+        produce(history, 0, 100);
+        var _ = backUp(history);
+        for (int i = 1; i < 6; i++) {
+            produce(history, 0, 100);
+        }
+        String file = history.segmentFiles().keySet().iterator().next();
+        for (long offset : new long[] {0, 2, 3, 5}) {
+            history.lostBatches.add(
+                    new History.LostBatch(SegmentName.parse(file).orElseThrow().id(), offset));
+        }
+        Leader leader = new Leader(history);
+        Backup partial = backUp(history);
+        produce(history, 0, 100);
+        leader.work();
+
+        assertThat(partial.lostSegments().all())
+                .extracting(lost ->
+                        List.of(lost.segment().baseOffset(), lost.segment().endOffset()))
+                .containsExactly(List.of(2L, 4L), List.of(5L, 6L));
+        byte[] expected =
+                history.segmentFiles().getOrDefault(file, Bytes.EMPTY).toArray().clone();
+        int batchBytes = expected.length / 7;
+        Arrays.fill(expected, 2 * batchBytes, 4 * batchBytes, (byte) 0);
+        Arrays.fill(expected, 5 * batchBytes, 6 * batchBytes, (byte) 0);
+        assertRestores(RestorePoint.ofIndex(history.appliedIndex()), Map.of(file, Bytes.of(expected)));
+
+        history.lostBatches.clear();
         assertRestores(RestorePoint.ofBackup(backUp(history).id()), history.segmentFiles());
     }
 

@@ -338,6 +338,25 @@ final class SegmentFolderTest {
     }
 
     @Test
+    void aVoterThatIsShortOfSpaceSkipsOnlyNewRecordsThatOthersHave() throws IOException {
+        owner.hasSpareSpace = false;
+        List<SegmentAppend> needed = commit(2, 100);
+        folder.writer().write(needed);
+        long length = truth.segment.length();
+        owner.doOthersHaveEntry = true;
+        List<SegmentAppend> skipped = commit(2, 100);
+        folder.writer().write(skipped);
+        assertThat(missingBytes()).isEqualTo(truth.segment.length() - length);
+
+        restart();
+        folder.writer().write(needed);
+        folder.writer().write(skipped);
+
+        assertThat(file()).hasSize(length);
+        assertThat(missingBytes()).isEqualTo(truth.segment.length() - length);
+    }
+
+    @Test
     void anUnusedFileStaysUntilItsRemovalIsReplayedAndOnDiskAndNoHoldRemains() throws IOException {
         apply(1, 100);
         restart();

@@ -18,6 +18,8 @@ public final class TestOwner implements SegmentOwner {
     final List<String> stops = new ArrayList<>();
     boolean isCaughtUp = true;
     boolean isOnDisk = true;
+    boolean hasSpareSpace = true;
+    boolean doOthersHaveEntry;
     BooleanSupplier beforeRetry = () -> false;
     int listings;
 
@@ -50,6 +52,21 @@ public final class TestOwner implements SegmentOwner {
     @Override
     public boolean hasSpaceFor(long bytes) {
         return true;
+    }
+
+    @Override
+    public boolean hasSpareSpaceFor(long bytes) {
+        return hasSpareSpace;
+    }
+
+    @Override
+    public boolean isVoter() {
+        return true;
+    }
+
+    @Override
+    public boolean doOthersHaveEntry() {
+        return doOthersHaveEntry;
     }
 
     @Override

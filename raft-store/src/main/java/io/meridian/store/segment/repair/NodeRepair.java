@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment.repair;
 
+import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.proto.SegmentStatusRequest;
 import io.meridian.rpc.Broadcast;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.peer.PeerChannels;
+import io.meridian.store.segment.Extent;
 import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.Throttle;
 import io.meridian.store.timer.IdlePools;
 import io.meridian.store.transport.PeerTransport;
+import java.io.InterruptedIOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -97,7 +101,21 @@ public final class NodeRepair implements AutoCloseable {
         SegmentStatusRequest.Builder builder =
                 SegmentStatusRequest.newBuilder().setGroup(group).setEpoch(epoch);
         database.ifPresent(builder::setDatabase);
-        SegmentStatusRequest request = builder.build();
+        return ask(builder.build(), nodes);
+    }
+
+    /** Like {@link #copies}, but leaves out replicas that are short of space for records, or cannot write them. */
+    public CompletableFuture<SegmentCopies> copiesOfWriters(String group, long epoch, Collection<String> nodes) {
+        return ask(
+                SegmentStatusRequest.newBuilder()
+                        .setGroup(group)
+                        .setEpoch(epoch)
+                        .setNeedsWriter(true)
+                        .build(),
+                nodes);
+    }
+
+    private CompletableFuture<SegmentCopies> ask(SegmentStatusRequest request, Collection<String> nodes) {
         return Broadcast.send(
                         nodes,
                         node -> node.equals(self)
@@ -109,6 +127,11 @@ public final class NodeRepair implements AutoCloseable {
                     known.values().removeIf(status -> !status.getIsKnown());
                     return new SegmentCopies(known);
                 });
+    }
+
+    /** The ranges of a segment that no responsive node has. Blocks. */
+    public List<Extent> lostRanges(Location location) throws InterruptedIOException {
+        return shared.peers().lostRanges(location);
     }
 
     public SegmentServer server() {

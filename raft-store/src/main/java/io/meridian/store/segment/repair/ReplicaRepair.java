@@ -47,6 +47,8 @@ public final class ReplicaRepair {
     /** Kept free above the limit at which learners stop accepting entries. */
     private static final long SPARE_BYTES = 64 << 20;
 
+    private static final String NO_SPACE = "the disk has no space for them";
+
     private static final Comparator<MissingSegment> NEWEST_FIRST = Comparator.<MissingSegment>comparingLong(
                     missing -> missing.segment().createdMillis())
             .thenComparingLong(missing -> missing.segment().baseOffset())
@@ -120,7 +122,7 @@ public final class ReplicaRepair {
                 .toList();
         for (MissingSegment missing : due) {
             if (!hasSpaceFor(missing.bytes())) {
-                reportProblem("the disk has no space for them");
+                reportProblem(NO_SPACE);
                 return false;
             }
             repair(missing);
@@ -152,7 +154,7 @@ public final class ReplicaRepair {
     private void repair(MissingSegment missing) throws IOException {
         Location location = new Location(owner.group, missing.database(), missing.segment());
         try {
-            new SegmentDownload(location, shared.peers, shared.throttle).into(folder);
+            new SegmentDownload(location, shared.peers, this::beforeChunk).into(folder);
             failures.remove(missing.name());
         } catch (UnavailableSegmentException unavailable) {
             int count = failureCount(missing) + 1;
@@ -161,6 +163,14 @@ public final class ReplicaRepair {
             if (count == FAILURES_UNTIL_UNAVAILABLE) {
                 LOG.error("group {}: {}: {}", owner.group, missing.name().fileName(), unavailable.getMessage());
             }
+        }
+    }
+
+    /** Appends and other repairs may have taken the space since the segment was started. */
+    private void beforeChunk(int bytes) throws IOException {
+        shared.throttle.pass(bytes);
+        if (!hasSpaceFor(bytes)) {
+            throw new IOException(NO_SPACE);
         }
     }
 
@@ -199,6 +209,9 @@ public final class ReplicaRepair {
     SegmentStatus answer(SegmentStatusRequest request) throws IOException {
         // Read first: the list of missing segments may be newer than the index, but not older.
         long index = owner.appliedIndex.getAsLong();
+        if (request.getNeedsWriter() && !folder.writer().keepsUp()) {
+            return SegmentStatus.getDefaultInstance();
+        }
         List<MissingSegment> missing = folder.missing().orElse(null);
         if (missing == null || owner.epoch.getAsLong() != request.getEpoch()) {
             return SegmentStatus.getDefaultInstance();

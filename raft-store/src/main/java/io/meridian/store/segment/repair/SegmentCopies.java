@@ -13,8 +13,10 @@ import java.util.stream.Collectors;
  */
 public record SegmentCopies(Map<String, SegmentStatus> byNode) {
     /** What an operator can do about segments that no node sends. */
-    public static final String REMEDY = "start the nodes that are down, or give up the records with DeleteRecords;"
-            + " see 'admin doctor' and docs/runbooks.md#missing-segments";
+    public static final String REMEDY = "start the nodes that are down, or take the files from a backup;"
+            + " see 'admin doctor' and docs/runbooks.md#if-no-node-has-a-segment";
+
+    public static final SegmentCopies NONE = new SegmentCopies(Map.of());
 
     /** The nodes that have applied an index, and lack none of the segments that their state names. */
     public Set<String> completeAt(long index) {

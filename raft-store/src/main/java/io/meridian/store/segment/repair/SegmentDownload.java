@@ -5,11 +5,12 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.proto.SegmentRequest;
 import io.meridian.store.segment.DamageException;
+import io.meridian.store.segment.Extent;
 import io.meridian.store.segment.SegmentFolder;
-import io.meridian.store.time.Throttle;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -21,22 +22,31 @@ final class SegmentDownload {
 
     private final Location location;
     private final SegmentPeers peers;
-    private final Throttle throttle;
+    private final SegmentFolder.Pace pace;
     private final Set<String> excluded = new HashSet<>();
     private final SequencedSet<String> senders = new LinkedHashSet<>();
 
-    SegmentDownload(Location location, SegmentPeers peers, Throttle throttle) {
+    SegmentDownload(Location location, SegmentPeers peers, SegmentFolder.Pace pace) {
         this.location = location;
         this.peers = peers;
-        this.throttle = throttle;
+        this.pace = pace;
     }
 
-    /** Throws {@link UnavailableSegmentException} if no node sends the right bytes. */
+    /** Throws {@link UnavailableSegmentException} if no node sends some of the bytes, after copying the others. */
     void into(SegmentFolder folder) throws IOException {
+        try {
+            into(folder, List.of());
+        } catch (UnavailableSegmentException unavailable) {
+            into(folder, peers.lostRanges(location));
+            throw unavailable;
+        }
+    }
+
+    private void into(SegmentFolder folder, List<Extent> lost) throws IOException {
         while (true) {
             senders.clear();
             try {
-                folder.repair(location.database(), location.segment(), this::read);
+                folder.repair(location.database(), location.segment(), lost, this::read);
                 return;
             } catch (DamageException wrongBytes) {
                 if (senders.isEmpty()) {
@@ -59,7 +69,7 @@ final class SegmentDownload {
         SegmentPeers.Found found =
                 peers.find(request.build(), excluded).orElseThrow(() -> new UnavailableSegmentException(location));
         senders.add(found.node());
-        throttle.pass(found.chunk().getData().size());
+        pace.passed(found.chunk().getData().size());
         return Bytes.of(found.chunk().getData().toByteArray());
     }
 }

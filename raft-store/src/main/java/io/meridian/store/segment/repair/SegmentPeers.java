@@ -2,6 +2,8 @@
 package io.meridian.store.segment.repair;
 
 import io.grpc.StatusRuntimeException;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.proto.SegmentChunk;
 import io.meridian.proto.SegmentRequest;
 import io.meridian.proto.SegmentStatus;
@@ -10,6 +12,9 @@ import io.meridian.proto.StorePeerGrpc;
 import io.meridian.rpc.Broadcast;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PersistentChannels;
+import io.meridian.store.segment.Checkpoint;
+import io.meridian.store.segment.Extent;
+import io.meridian.store.segment.Extents;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.PeerTransport;
 import java.io.IOException;
@@ -84,6 +89,21 @@ final class SegmentPeers implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    /** The ranges of a segment that none of the responsive nodes has, this one included. Blocks. */
+    List<Extent> lostRanges(Location location) throws InterruptedIOException {
+        SegmentRequest.Builder request = LocalCopies.requestFor(location).setWantsRanges(true);
+        request.getBytesBuilder().setBytesMax(1);
+        Extents found = Extents.NONE;
+        for (String node : nearestFirst(location.group())) {
+            SegmentChunk chunk = hasFailed(node) ? SegmentChunk.getDefaultInstance() : read(node, request.build());
+            if (chunk.hasRanges()) {
+                found = found.plus(
+                        LocalCopies.RANGES.decode(Bytes.of(chunk.getRanges().toByteArray())));
+            }
+        }
+        return found.gapsBefore(Checkpoint.endOf(location.segment()));
     }
 
     private List<String> nearestFirst(String group) {

@@ -15,7 +15,7 @@ final class UnavailableSegmentException extends IOException {
 
     static String describe(Segment segment) {
         return "no reachable node has all of the segment with the offsets " + segment.baseOffset() + " to "
-                + (segment.endOffset() - 1) + "; if it is lost, delete the partition's records before offset "
-                + segment.endOffset() + " with DeleteRecords, or wait for the retention";
+                + (segment.endOffset() - 1) + "; a node that is down or a backup may have it: "
+                + "see docs/runbooks.md#if-no-node-has-a-segment";
     }
 }
