@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param lastMillis the agreed wall clock time of its last entry; 0 if it has only Raft's internal entries
  */
 record ArchiveSegment(long incarnation, long epoch, Position after, Position last, long lastMillis) {
-    /** Also matches the {@linkplain #markerName marker}, and the leftovers of an interrupted write, which have an extra suffix. */
+    /** Also matches the marker, and the leftovers of an interrupted write, which have an extra suffix. */
     static final Pattern NAME =
             Pattern.compile("([0-9a-f]{16})/(?:log|end)/(\\d{1,18})" + "-(\\d{1,18})".repeat(5) + "(\\..*)?");
 

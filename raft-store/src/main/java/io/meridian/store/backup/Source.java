@@ -48,8 +48,8 @@ public interface Source {
     HeldSegments holdSegments() throws IOException;
 
     /**
-     * Saves a snapshot if it can, once every write acknowledged before the call is applied, then computes a digest. Blocks for a time
-     * proportional to the number of keys.
+     * Saves a snapshot if it can, then computes a digest of a state with every write acknowledged before the call.
+     * Blocks for a time proportional to the number of keys.
      */
     Saved save() throws IOException;
 
