@@ -12,6 +12,7 @@ import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Replica;
+import io.meridian.store.log.Folders;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -189,13 +190,27 @@ final class TopicBackupsIT {
             expected = concat(expected, produce(clients, "moved", 3));
             awaitArchive(cluster, "us/0");
             awaitArchive(cluster, "us/1");
+            Await.until(
+                    "the new group backs up the records",
+                    () -> !backupsWithRecords("us/1").isEmpty());
         }
-        try (Stream<Path> files = Files.walk(folder.resolve("saved/test/us/1"))) {
-            assertThat(files).noneMatch(file -> file.endsWith("segments"));
+        // As if the cluster had been lost before that backup.
+        for (Path backup : backupsWithRecords("us/1")) {
+            Folders.deleteAll(backup);
         }
 
         try (LocalCluster cluster = restore(plan)) {
             assertThat(consume(KafkaClients.of(cluster, NODE))).isEqualTo(expected);
+        }
+    }
+
+    private List<Path> backupsWithRecords(String group) {
+        try (Stream<Path> files = Files.walk(folder.resolve("saved/test").resolve(group))) {
+            return files.filter(
+                            file -> Files.exists(file.resolve("description")) && Files.exists(file.resolve("segments")))
+                    .toList();
+        } catch (IOException | UncheckedIOException _) {
+            return List.of(); // a file was renamed during the walk
         }
     }
 

@@ -18,7 +18,6 @@ import io.meridian.store.backup.BackupPolicy;
 import io.meridian.store.backup.GroupBackups;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.Origin;
-import io.meridian.store.backup.Source;
 import io.meridian.store.backup.Target;
 import java.io.IOException;
 import java.time.Duration;
@@ -186,12 +185,27 @@ public final class Backups implements AutoCloseable {
         GroupBackups backups = of(replica);
         if (replica.incarnation() != 0) {
             archiving.runWhileLeader(
-                    "backup-archive-" + replica.group(), replica, tenure -> archive(backups, replica.source(), tenure));
+                    "backup-archive-" + replica.group(), replica, tenure -> archive(backups, replica, tenure));
         }
     }
 
-    private void archive(GroupBackups backups, Source source, LeaderTasks.Tenure tenure) {
-        GroupBackups.LeaderWork leaderWork = backups.lead(source, backupThread);
+    /**
+     * Whether a move has brought in topics after an index. It passes their records beside the log, so no archive has
+     * them.
+     */
+    private static boolean hasReceivedTopicsSince(Replica replica, long index) {
+        return replica.ownerships().entrySet().stream()
+                .anyMatch(database -> database.getValue().isMain()
+                        && database.getValue().layout().fences().stream()
+                                .anyMatch(fence -> fence.incarnation() == replica.incarnation()
+                                        && index <= fence.index()
+                                        && fence.index() < replica.appliedIndex())
+                        && replica.moveSource().topics(database.getKey()).segments() > 0);
+    }
+
+    private void archive(GroupBackups backups, Replica replica, LeaderTasks.Tenure tenure) {
+        GroupBackups.LeaderWork leaderWork =
+                backups.lead(replica.source(), backupThread, index -> hasReceivedTopicsSince(replica, index));
         while (tenure.isHeld()) {
             leaderWork.tick(System.nanoTime());
             LockSupport.parkNanos(TICK_NANOS);

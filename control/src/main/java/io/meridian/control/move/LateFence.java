@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Fences a group that still serves moved keys because a failover or a restore lost its half of the switch (ADR 0065). The group
- * keeps its old keys.
+ * Fences a group that still serves moved keys because a failover or a restore lost its half of the switch (ADR 0065).
+ * The group keeps its old keys.
  *
  * <p>Writes that it acknowledged for them in the meantime must be saved as lost writes, by any node. Until then its
  * replicated state carries a mark: its next layout ends with the group's own fence, where a normal switch has the

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the keys that are moving out of a group while clients keep changing them.
  *
- * <p>It scans all keys once, then repeatedly returns those that changed after they were read. The target applies a batch
- * as a whole, so after each {@linkplain #takeRound round} its copy is the source's state at one instant. It is not
- * replicated, and does not block snapshots.
+ * <p>It scans all keys once, then repeatedly returns those that changed after they were read. The target applies a
+ * batch as a whole, so after each {@linkplain #takeRound round} its copy is the source's state at one instant. It is
+ * not replicated, and does not block snapshots.
  *
  * <p>One thread calls every method except {@link Batch#writeTo} under the group's shared lock. The applier reports
  * changes under the exclusive lock.

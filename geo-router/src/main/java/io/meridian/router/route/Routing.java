@@ -184,8 +184,8 @@ public final class Routing {
     }
 
     /**
-     * Rejects commands for a group that a failover has rolled back to before the database moved there. It would accept
-     * any write, although the keys are about to fall back to another group.
+     * Rejects commands for a group that a failover or a restore has rolled back to before the keys arrived. It would
+     * accept any write, although the keys are about to fall back to another group.
      */
     private void requireArrived(RoutedLayout now, GroupRoute route) {
         if (mayHaveMissedMove(now, route) && route.view().hasState()) {
@@ -197,7 +197,8 @@ public final class Routing {
         return !now.isKnownLocally(route)
                 && now.layout().fences().stream()
                         .anyMatch(fence -> fence.group().equals(route.name())
-                                && !context.topology().surviving(fence).equals(fence));
+                                && (!route.view().hasIncarnation(fence.incarnation())
+                                        || !context.topology().surviving(fence).equals(fence)));
     }
 
     /** Routes a blocked command by the newest layout, and throws like {@link #decide}. No attempt may be in flight. */

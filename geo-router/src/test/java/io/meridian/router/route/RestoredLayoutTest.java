@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
+import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.RemoteLeaderFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,5 +25,17 @@ class RestoredLayoutTest extends RemoteLeaderFixture {
         replica.serve(true);
 
         assertThat(router.layouts().activate(database).now().layout()).isEqualTo(moved);
+    }
+
+    @Test
+    void aGroupThatWasRestoredToBeforeTheKeysArrivedDoesNotServeThem() {
+        Layout.Fence arrival = new Layout.Fence("us/0", EngineReplica.INCARNATION + 1, 7, 0);
+        router.layouts().switchTo(0, new Layout(2, "us/0", List.of(), List.of(arrival)), 0);
+
+        send("SET k v");
+        send("GET k");
+        time.settle();
+
+        assertThat(replies).hasSize(2).allMatch(reply -> reply.contains("TRYAGAIN"));
     }
 }

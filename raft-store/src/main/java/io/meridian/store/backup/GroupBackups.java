@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class GroupBackups {
     // Whether the last backup lists different databases than now exist, so that a restore could not attribute some
     // keys.
     private volatile boolean hasOtherDatabases;
+    private volatile long lastBackupIndex;
     private volatile @Nullable LeaderWork leaderWork;
 
     /** Finds removed groups. This group deletes their old backups, because they have no leader to do so. */
@@ -92,6 +94,7 @@ public final class GroupBackups {
 
     private void recordLast(Backup backup) {
         succeededMillis.set(backup.millis());
+        lastBackupIndex = backup.position().index();
         hasOtherDatabases = !backup.databases().equals(databases);
     }
 
@@ -135,9 +138,14 @@ public final class GroupBackups {
      * @param backupThread makes the backups, while archiving continues
      */
     public LeaderWork lead(Source source, Executor backupThread) {
+        return lead(source, backupThread, _ -> false);
+    }
+
+    /** The same; a backup is also due if the group has received data after the last one's index that its log lacks. */
+    public LeaderWork lead(Source source, Executor backupThread, LongPredicate hasUnloggedSince) {
         // The target determines which earlier backups belong to this history.
         madeIndex = 0;
-        LeaderWork started = new LeaderWork(source, backupThread);
+        LeaderWork started = new LeaderWork(source, backupThread, hasUnloggedSince);
         leaderWork = started;
         return started;
     }
@@ -149,6 +157,7 @@ public final class GroupBackups {
     public final class LeaderWork {
         private final Source source;
         private final Executor backupThread;
+        private final LongPredicate hasUnloggedSince;
         private final Archiver archiver;
         private final Retry archiving = new Retry("its log cannot be archived", SECOND_NANOS, 30 * SECOND_NANOS);
         private final Retry backingUp = new Retry("it has no new backup", 5 * SECOND_NANOS, 600 * SECOND_NANOS);
@@ -157,7 +166,8 @@ public final class GroupBackups {
         private boolean hasEnded;
         private volatile OptionalLong tickedNanos = OptionalLong.empty();
 
-        private LeaderWork(Source source, Executor backupThread) {
+        private LeaderWork(Source source, Executor backupThread, LongPredicate hasUnloggedSince) {
+            this.hasUnloggedSince = hasUnloggedSince;
             this.source = source;
             this.backupThread = backupThread;
             this.archiver = new Archiver(files, source, gaps::incrementAndGet, GroupBackups.this::recordLast);
@@ -237,6 +247,7 @@ public final class GroupBackups {
             long apartMillis = Math.abs(source.agreedClockMillis() - succeededMillis.get());
             return !archiver.isRestorable(madeIndex)
                     || hasOtherDatabases
+                    || hasUnloggedSince.test(lastBackupIndex)
                     || apartMillis >= policy.interval().toMillis();
         }
 

@@ -18,22 +18,24 @@ import java.util.function.Supplier;
  *
  * <p>A node is not ready until its voters, and its replicas of its own region's groups, are serving: a rolling update
  * proceeds to the next node when this one is ready. It waits at most a minute for learners of other regions' groups;
- * otherwise no node could become ready anywhere while a region is lost. A learner without a leader is ready once it
- * serves from its disk.
+ * otherwise no node could become ready anywhere while a region is lost. It waits only ten seconds for a learner that
+ * serves from its disk, or that reaches no voter.
  *
  * @param isNeeded whether to wait without a time limit, see {@link #isNeeded(Group, NodeId, RegionId)}
+ * @param reachesVoter whether the node is connected to a voter of the group
  * @param nanosSinceStart the node's uptime
  * @param otherProblem any other reason why the node cannot serve the group's keys
  */
 record ReplicaReadiness(
         BooleanSupplier isNeeded,
+        BooleanSupplier reachesVoter,
         Supplier<ReplicaStatus> replica,
         LongSupplier nanosSinceStart,
         Health.Check otherProblem)
         implements Health.Check {
     static final Duration REMOTE_TIMEOUT = Duration.ofMinutes(1);
 
-    /** How long a learner that serves from its disk still waits: its leader may be starting at the same time. */
+    /** How long a learner without a leader still waits: its leader may be starting at the same time. */
     static final Duration OFFLINE_WAIT = Duration.ofSeconds(10);
 
     /** Whether a node waits for its replica of a group without a time limit. */
@@ -72,7 +74,7 @@ record ReplicaReadiness(
         }
         Optional<String> offline = offline(status);
         boolean isRequired = isNeeded.getAsBoolean() && (offline.isEmpty() || status.role() != Role.LEARNER);
-        Duration wait = offline.isPresent() ? OFFLINE_WAIT : REMOTE_TIMEOUT;
+        Duration wait = offline.isPresent() || !reachesVoter.getAsBoolean() ? OFFLINE_WAIT : REMOTE_TIMEOUT;
         return isRequired || nanosSinceStart.getAsLong() < wait.toNanos()
                 ? Optional.of(status.degradation().or(() -> offline).orElse("has not caught up yet"))
                 : Optional.empty();

@@ -453,10 +453,7 @@ public final class Serving implements AutoCloseable {
 
         health.addReadinessCheck("sleep", store.sleep()::stallReason);
         health.addReadinessCheck("segments", store.segments()::stallReason);
-        health.addReadinessCheck(
-                "providers",
-                () -> router.missingUpstream(
-                        System.nanoTime() - startedNanos >= ReplicaReadiness.REMOTE_TIMEOUT.toNanos()));
+        health.addReadinessCheck("providers", () -> router.missingUpstream(hasWaitedForOtherRegions()));
         replicas.listen(new NodeReplicas.Listener() {
             @Override
             public void added(io.meridian.store.Replica replica, boolean isLate) {
@@ -467,10 +464,13 @@ public final class Serving implements AutoCloseable {
                                 .isPresent();
                 health.addLivenessCheck(
                         "group " + replica.group(), () -> replica.status().problem());
+                BooleanSupplier reachesVoter =
+                        () -> replica.membership().voters().stream().anyMatch(store::isConnected);
                 LongSupplier nanos = () -> isLate ? Long.MAX_VALUE : System.nanoTime() - startedNanos;
                 Health.Check moves = () -> layoutCheck().outdatedRoute(replica);
                 health.addReadinessCheck(
-                        "group " + replica.group(), new ReplicaReadiness(isNeeded, replica::status, nanos, moves));
+                        "group " + replica.group(),
+                        new ReplicaReadiness(isNeeded, reachesVoter, replica::status, nanos, moves));
             }
 
             @Override
@@ -478,6 +478,14 @@ public final class Serving implements AutoCloseable {
                 health.remove(("group " + group)::equals);
             }
         });
+    }
+
+    private boolean hasWaitedForOtherRegions() {
+        boolean reachesAny = topology().nodes().stream()
+                .anyMatch(node -> !node.region().equals(config.region())
+                        && store.isConnected(node.id().name()));
+        return System.nanoTime() - startedNanos
+                >= (reachesAny ? ReplicaReadiness.REMOTE_TIMEOUT : ReplicaReadiness.OFFLINE_WAIT).toNanos();
     }
 
     /**

@@ -22,6 +22,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -105,9 +106,13 @@ final class ContestedRestoreIT {
                 Operator operator = new Operator(cluster)) {
             restore(cluster, "us-1", "");
             restore(cluster, "eu-1", "");
+            long startNanos = System.nanoTime();
             startAlone(cluster);
 
             assertThat(run(cluster, "in-1", "APPEND k !")).isEqualTo("7");
+            Await.until(
+                    "the node is ready", () -> !operator.read("us-1", "readyz").contains("[-]"));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofMinutes(1));
             try (Client client = cluster.client("us-1")) {
                 assertThat(client.pipeline(USES_OF_THE_DATABASE)).allMatch(ContestedRestoreIT::isRefusal);
             }
@@ -116,7 +121,11 @@ final class ContestedRestoreIT {
                     .isNotEmpty();
 
             cluster.start("eu-1");
-            operator.runUntilDone("us-1", "move-database?pause-ms=20000&name=default&to=us/1&run=late");
+            // A move that starts before the node has learned of eu/0's layout is aborted, so each request is a new run.
+            String move = "move-database?pause-ms=20000&name=default&to=us/1&run=";
+            Await.until(
+                    "the database has moved",
+                    () -> operator.post("us-1", move + System.nanoTime()).statusCode() == 200);
             assertThat(run(cluster, "us", "MGET k deleted w"))
                     .startsWith("[new, ")
                     .doesNotContain("secret", "1");

@@ -44,7 +44,7 @@ class ReplicaReadinessTest {
                 1,
                 stopped,
                 degradation);
-        return new ReplicaReadiness(() -> isHome, () -> status, () -> nanos, Optional::empty);
+        return new ReplicaReadiness(() -> isHome, () -> true, () -> status, () -> nanos, Optional::empty);
     }
 
     @Test
@@ -89,7 +89,7 @@ class ReplicaReadinessTest {
                 Optional.empty(),
                 Optional.empty(),
                 OptionalLong.of(41_500));
-        return new ReplicaReadiness(() -> true, () -> status, () -> nanos, Optional::empty);
+        return new ReplicaReadiness(() -> true, () -> true, () -> status, () -> nanos, Optional::empty);
     }
 
     @Test
