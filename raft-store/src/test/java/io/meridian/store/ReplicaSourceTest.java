@@ -108,7 +108,7 @@ final class ReplicaSourceTest {
 
     /** Snapshots are also due by time, and would compact a log that is far shorter than the disk allows. */
     @Test
-    void aLeaderKeepsTheLogForAnUnavailableTarget() throws Exception {
+    void everyReplicaKeepsTheLogForAnUnavailableTarget() throws Exception {
         Path saved = Files.createDirectory(folder.resolve("saved"));
         GroupFiles files = new GroupFiles(new FolderTarget(saved), "shop", "us/0");
         GroupBackups backups = new GroupBackups(
@@ -117,6 +117,7 @@ final class ReplicaSourceTest {
             cluster.tuning(cluster.tuning()
                     .withElectionTimeoutMillis(3_000)
                     .withSnapshots(new SnapshotCadence(1 << 30, 1 << 30, 50, 1)));
+            cluster.archived();
             cluster.startAll();
             TestClient client = new TestClient();
             client.run(cluster, "SET k first");
@@ -136,21 +137,26 @@ final class ReplicaSourceTest {
             // It gets no ticks meanwhile and so stops reading, as when it cannot upload a full segment.
             long read = leader.appliedIndex();
 
-            eventually("the follower has cut its log twice over", () -> {
-                client.run(cluster, "INCR n");
-                return follower.source().entry(read + 1).isEmpty()
-                        && follower.counters().snapshotsSaved()
-                                > leader.counters().snapshotsSaved() + 1;
-            });
+            for (Replica replica : List.of(leader, follower)) {
+                long snapshots = replica.counters().snapshotsSaved();
+                eventually("it saves three more snapshots", () -> {
+                    client.run(cluster, "INCR n");
+                    return replica.counters().snapshotsSaved() >= snapshots + 3;
+                });
+                assertThat(replica.source().entry(read + 1)).isPresent();
+            }
 
             Files.move(folder.resolve("away"), saved);
+            eventually("both compact their logs", () -> {
+                client.run(cluster, "INCR n");
+                leaderWork.tick(System.nanoTime());
+                return leader.source().entry(read + 1).isEmpty()
+                        && follower.source().entry(read + 1).isEmpty();
+            });
             leaderWork.end();
+            assertThat(backups.gaps()).isZero();
             assertThat(digestOf(files, RestorePoint.NEWEST))
                     .isEqualTo(leader.digest().value().toString());
-            eventually("the leader cuts its log too", () -> {
-                client.run(cluster, "INCR n");
-                return leader.source().entry(read + 1).isEmpty();
-            });
         }
     }
 
