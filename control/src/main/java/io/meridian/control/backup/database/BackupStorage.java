@@ -193,7 +193,9 @@ final class BackupStorage implements AutoCloseable {
                     // A restore sends every segment through the log, so it could not leave one out.
                     Segment first = uploaded.lost().all().getFirst().segment();
                     throw JobException.permanent("no node has all records with the offsets " + first.baseOffset()
-                            + " to " + (first.endOffset() - 1) + " of a partition; delete them with DeleteRecords");
+                            + " to " + (first.endOffset() - 1)
+                            + " of a partition; an operator may be able to recover them,"
+                            + " see docs/runbooks.md#if-no-node-has-a-segment");
                 }
                 part.setSegmentBytes(uploaded.bytes());
             } catch (IOException failed) {
