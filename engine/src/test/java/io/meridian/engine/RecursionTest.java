@@ -68,6 +68,7 @@ class RecursionTest {
             entry("LostCancels", TRANSACTION),
             entry("ReadExecution", TRANSACTION),
             entry("Transaction", TRANSACTION),
+            entry("TransactionRun", TRANSACTION),
             entry("LuaReplies", REPLY),
             entry("ReplyCodec", REPLY),
             entry("RetainedReply", REPLY),

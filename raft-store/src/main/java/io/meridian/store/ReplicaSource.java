@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.Sleepers;
@@ -286,6 +287,10 @@ public final class ReplicaSource implements Source {
             if (problem.isPresent()) {
                 var _ = replica.sleep().repair().tryReplace(stub, problem.get());
                 problem = SleepFolder.problemWith(pathOf(stub), stub);
+            }
+            // Version 0.3.0 would take a backup without the file for complete, and prune the last one that has it.
+            if (problem.isPresent() && replica.featureLevel() >= FeatureLevels.LEVEL_4) {
+                return 0;
             }
             if (problem.isPresent()) {
                 throw new IOException("the file of sleeping database " + stub.database() + " is unusable: "

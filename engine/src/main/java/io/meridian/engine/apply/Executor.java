@@ -299,6 +299,9 @@ final class Executor {
                 return change.apply(
                         keys.keyspace(database, 0, at.epochMillis(), at.seed()).hiddenKeys());
             } catch (CommandException refused) {
+                if (keys.featureLevel() < FeatureLevels.LEVEL_4) {
+                    throw refused;
+                }
                 // The earlier commands of its batch are applied, and must be counted.
                 return refused.reply();
             } finally {

@@ -12,11 +12,13 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.script.ScriptBudget;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
  * Runs a transaction that writes, from feature level 4. Writes cannot be undone, so it is refused before its first
- * write, or all of its writes run; only reads are skipped to save time.
+ * write, or all of its writes run; only reads are skipped to save time, and the slow commands of a
+ * runaway (ADR 0079).
  */
 final class TransactionRun {
     /** The reply to a transaction that is refused whole for lack of memory. */
@@ -26,14 +28,14 @@ final class TransactionRun {
             "its writes may visit more than 67,108,864 elements; nothing was applied, send fewer in a transaction");
 
     /**
-     * The work units after which a transaction is stopped as a runaway. The work of scripts and JSON paths cannot be
-     * predicted, and without this limit they could stall the group for hours, and again at each restart. Reads take a
-     * third at most, and predicted writes the rest. Changing this or the next constant needs a feature level.
+     * The work units after which a transaction is a runaway. The work of scripts and JSON paths cannot be predicted,
+     * and without this limit they could stall the group for hours, and again at each restart. Reads take a third at
+     * most, and predicted writes the rest. Changing this or the next constant needs a feature level.
      */
     private static final long RUNAWAY_UNITS = 3 * Transaction.WORK_UNITS_MAX;
 
-    /** Each command adds this much to that limit, so that cheap commands never reach it, however many they are. */
-    private static final long RUNAWAY_UNITS_PER_COMMAND = 256;
+    /** A runaway skips only the commands that have taken more than this in it before. */
+    private static final long SLOW_UNITS = 256;
 
     private final CommandTable commands;
     private final GroupKeys keys;
@@ -53,9 +55,8 @@ final class TransactionRun {
         ScriptBudget scripts = keys.scriptWork();
         scripts.admitAllScriptsOfItem();
         long unitsBefore = execution.workUnits();
-        long stepsBefore = scripts.steps();
-        long runawayUnits = RUNAWAY_UNITS
-                + RUNAWAY_UNITS_PER_COMMAND * transaction.commands().size();
+        long work = 0;
+        BitSet slowCommands = new BitSet();
         boolean hasWritten = false;
         List<Reply> replies = new ArrayList<>(transaction.commands().size());
         for (Transaction.Step step : transaction.commands()) {
@@ -64,12 +65,19 @@ final class TransactionRun {
                 case Transaction.Queued queued -> {
                     Command command = commands.requireAgain(queued.args());
                     boolean isWrite = command instanceof Command.Write;
-                    long units = execution.workUnits() - unitsBefore;
+                    long units = execution.workUnits();
+                    long steps = scripts.steps();
+                    boolean isSkipped = (work > RUNAWAY_UNITS
+                                    && slowCommands.get(command.spec().id()))
+                            || (!isWrite && units - unitsBefore > Transaction.WORK_UNITS_MAX);
+                    Reply reply = isSkipped ? Transaction.TOO_LONG : execution.run(queued.number(), queued.args());
                     // A script's steps include the work units of its commands.
-                    long work = Math.max(units, (scripts.steps() - stepsBefore) / ScriptBudget.ELEMENT_STEPS);
-                    Reply reply = work > runawayUnits || (!isWrite && units > Transaction.WORK_UNITS_MAX)
-                            ? Transaction.TOO_LONG
-                            : execution.run(queued.number(), queued.args());
+                    long own = Math.max(
+                            execution.workUnits() - units, (scripts.steps() - steps) / ScriptBudget.ELEMENT_STEPS);
+                    work += own;
+                    if (own > SLOW_UNITS) {
+                        slowCommands.set(command.spec().id());
+                    }
                     if (isWrite && !hasWritten && isRefusedForMemory(command, reply, transaction)) {
                         return OUT_OF_MEMORY;
                     }

@@ -133,12 +133,12 @@ final class TransactionRunTest {
     }
 
     @Test
-    void endlessScriptsDoNotStallTheGroup() {
+    void endlessScriptsNeitherStallTheGroupNorKeepOtherWritesFromRunning() {
         String script = "EVAL while\ttrue\tdo\tredis.call('copy','list','made','replace')end 0";
 
-        Reply reply = exec(Collections.nCopies(10_000, script));
+        List<Reply> replies = assertTransferred(transferAround(Collections.nCopies(10_000, script)));
 
-        assertThat(((Reply.Array) reply).items().subList(20, 10_000)).containsOnly(Transaction.TOO_LONG);
+        assertThat(replies.subList(20, 10_000)).containsOnly(Transaction.TOO_LONG);
     }
 
     @ParameterizedTest

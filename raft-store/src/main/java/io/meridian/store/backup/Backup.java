@@ -76,7 +76,7 @@ public record Backup(
     }
 
     static String describeLost(List<Integer> sleepers) {
-        return "lacks the sleeping databases " + sleepers + ", whose files were damaged on every node";
+        return "lacks the sleeping databases " + sleepers + ", of which no reachable node had an intact file";
     }
 
     /** The names of a backup's files. */

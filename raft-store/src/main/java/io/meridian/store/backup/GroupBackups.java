@@ -116,13 +116,8 @@ public final class GroupBackups {
                 backup.position().index(),
                 backup.bytes(),
                 files);
-        if (!backup.lostSegments().isEmpty()) {
-            LOG.warn(
-                    "group {}: backup {} {}",
-                    files.group(),
-                    backup.id(),
-                    backup.lostSegments().summarize());
-        }
+        backup.omissions()
+                .forEach(omission -> LOG.warn("group {}: backup {} {}", files.group(), backup.id(), omission));
         progressListener.report("deleting expired backups", 0, 0);
         try {
             Retention.enforce(files, backup, policy, removed);

@@ -2,7 +2,6 @@
 package io.meridian.store.backup;
 
 import io.meridian.engine.database.SleepingKeys;
-import io.meridian.store.files.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,20 +46,10 @@ record SharedSleepers(GroupFiles files, long incarnation) {
         List<SleeperFile> list = new ArrayList<>();
         for (SleepingKeys stub : sleepers.stubs()) {
             SleeperFile known = reusable.get(stub.fileName());
-            list.add(known != null ? known : new SleeperFile(stub.fileName(), backup.id(), sizeOf(stub, sleepers)));
+            list.add(known != null ? known : new SleeperFile(stub.fileName(), backup.id(), sleepers.check(stub)));
         }
         files.put(backup.sleepers(), SleeperFile.encoded(list));
         return list;
-    }
-
-    /** An unusable file is left out, so that the group's other databases are still backed up. */
-    private long sizeOf(SleepingKeys stub, Source.Sleepers sleepers) {
-        try {
-            return sleepers.check(stub);
-        } catch (IOException unusable) {
-            LOG.warn("group {}: {}", files.group(), FileErrors.text(unusable));
-            return 0;
-        }
     }
 
     private Optional<Backup.Names> newestWithList() throws IOException {

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
  *
  * @param name see {@link SleepingKeys#fileName}
  * @param uploader the id of the backup that uploaded it
- * @param bytes 0 if no node had an intact copy, so that the backup lacks it
+ * @param bytes 0 if no reachable node had an intact copy, so that the backup lacks it
  */
 record SleeperFile(String name, String uploader, long bytes) {
     static final String FOLDER = "sleeping/";

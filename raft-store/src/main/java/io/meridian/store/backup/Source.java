@@ -77,7 +77,7 @@ public interface Source {
     interface Sleepers extends Closeable {
         List<SleepingKeys> stubs();
 
-        /** Reads a file, and returns its size; throws if it is unusable and cannot be repaired. */
+        /** Reads a file, and returns its size; 0 if it cannot be repaired, and the backup may leave it out. */
         long check(SleepingKeys stub) throws IOException;
 
         /** Opens a file that has passed {@link #check}. */

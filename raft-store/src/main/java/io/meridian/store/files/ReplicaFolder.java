@@ -32,7 +32,7 @@ public final class ReplicaFolder {
     /** The file that a RocksDB log of release 8ceb6ca has in place of {@link SegmentLog#MANIFEST}. */
     public static final String EARLIER_LOG = "CURRENT";
 
-    // Two of the values in the file "replica".
+    // Keys of the identity file that {@code ClosedReplicas} reads too.
     public static final String GROUP = "group";
     public static final String EPOCH = "epoch";
 

@@ -392,7 +392,7 @@ final class History implements Source {
         @Override
         public long check(SleepingKeys stub) throws IOException {
             if (lostSleepers.contains(stub.database())) {
-                throw new IOException("it is damaged");
+                return 0;
             }
             return open(stub).available();
         }
