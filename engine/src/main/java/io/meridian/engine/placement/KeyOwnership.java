@@ -63,7 +63,7 @@ public record KeyOwnership(String group, Layout layout, Layout next, Stage stage
      * moves (ADR 0065).
      *
      * <p>It has the form of an unfinished switch, so that every feature level can store it. Its fences name the groups,
-     * and have the index 0, which no entry has.
+     * and have the index 0, which no entry has. They never name this group, as the mark of a late fence does.
      */
     public KeyOwnership contestedBy(List<String> groups) {
         List<Layout.Fence> fences =
@@ -73,9 +73,13 @@ public record KeyOwnership(String group, Layout layout, Layout next, Stage stage
 
     /** The groups that were given to {@link #contestedBy}; empty for any other ownership. */
     public List<String> contenders() {
-        return stage == Stage.LEFT && next.fences().stream().allMatch(fence -> fence.index() == 0)
+        return stage == Stage.LEFT && next.fences().stream().allMatch(this::namesContender)
                 ? next.fences().stream().map(Layout.Fence::group).toList()
                 : List.of();
+    }
+
+    private boolean namesContender(Layout.Fence fence) {
+        return fence.index() == 0 && fence.incarnation() == 0 && !fence.group().equals(group);
     }
 
     public boolean isContested() {

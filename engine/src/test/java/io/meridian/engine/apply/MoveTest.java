@@ -348,6 +348,14 @@ class MoveTest {
     }
 
     @Test
+    void aGroupThatWasFencedLateAtAnUnknownIndexIsNotContested() {
+        us.step(Step.ADOPT, FIRST);
+        Layout marked = MOVED.withoutFenceOf(eu.name).with(new Layout.Fence(us.name, 0, 0, 0));
+
+        assertThat(us.step(Step.LEAVE, marked).contenders()).isEmpty();
+    }
+
+    @Test
     void aContestedGroupResumesWithoutTheKeysThatItWasSweeping() {
         us.run("MSET eu:1 1 us:1 1");
         OutboundKeys outbound = begin(PLACED);
