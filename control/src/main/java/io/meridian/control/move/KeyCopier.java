@@ -6,11 +6,15 @@ import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.store.state.MoveSourceReplica;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
 /** Copies the moving keys from the local replica of the source group into the target group's log. Not thread-safe. */
 final class KeyCopier implements AutoCloseable {
     /** A chunk plus the command around it fits into one log entry. */
     private static final int CHUNK_BYTES = 240 << 10;
+
+    /** After a pass of at most this many heap bytes, few enough keys have changed for the first round. */
+    private static final long SHORT_PASS_BYTES = 4 << 20;
 
     private final MoveSourceReplica source;
     private final OutboundKeys outbound;
@@ -46,12 +50,31 @@ final class KeyCopier implements AutoCloseable {
      * because a long scan leaves many.
      */
     void completeCopy() {
+        repeatWhileShrinking(this::copyChangesAhead);
+        copyChanges();
+    }
+
+    /**
+     * Repeats a pass, which returns the bytes that it copied, until it is short or no longer shrinks by a quarter. So
+     * this ends at any write rate.
+     */
+    static void repeatWhileShrinking(LongSupplier pass) {
+        long limit = Long.MAX_VALUE;
+        for (long copied = pass.getAsLong(); copied > SHORT_PASS_BYTES && copied <= limit; copied = pass.getAsLong()) {
+            limit = copied - copied / 4;
+        }
+    }
+
+    /** Copies the keys that have changed so far, in small batches, and returns their heap bytes. */
+    private long copyChangesAhead() {
+        long copied = 0;
         for (int left = source.with(_ -> outbound.changedCount()); left > 0; ) {
             OutboundKeys.Batch batch = take(_ -> outbound.takeChanged());
             left -= batch.size();
+            copied += batch.memoryBytes();
             send(batch);
         }
-        copyChanges();
+        return copied;
     }
 
     /** Copies a round: everything that changed since it was copied, which the target applies at once. */
