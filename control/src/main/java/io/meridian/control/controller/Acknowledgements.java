@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.engine.Quorums;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Region;
@@ -46,8 +47,8 @@ final class Acknowledgements {
     /** The regions in which fewer than half of the nodes have a version. Any majority of another one includes it. */
     Set<String> regionsWithout(long version, Topology now) {
         return now.regions().stream()
-                .filter(region ->
-                        2 * countHaving(version, region) < region.nodes().size())
+                .filter(region -> countHaving(version, region)
+                        < Quorums.half(region.nodes().size()))
                 .map(region -> region.id().name())
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.engine.Quorums;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.ChangeCompletion;
@@ -143,13 +144,14 @@ public final class MoveCoordinator {
      */
     public Set<String> regionsNotCoveredBy(Set<String> nodes, String group) {
         Topology now = loader.topology();
-        Map<String, Integer> balance = new TreeMap<>();
-        now.findGroup(GroupId.parse(group)).stream()
+        Map<String, List<NodeId>> replicas = now.findGroup(GroupId.parse(group)).stream()
                 .flatMap(known -> known.nodes().stream())
-                .forEach(node -> balance.merge(
-                        now.node(node).region().name(), nodes.contains(node.name()) ? 1 : -1, Integer::sum));
-        balance.values().removeIf(surplus -> surplus >= 0);
-        return balance.keySet();
+                .collect(Collectors.groupingBy(
+                        node -> now.node(node).region().name(), TreeMap::new, Collectors.toList()));
+        replicas.values()
+                .removeIf(all ->
+                        all.stream().filter(node -> nodes.contains(node.name())).count() >= Quorums.half(all.size()));
+        return replicas.keySet();
     }
 
     /** Whether a group would still be in the topology after the loss of any one region, as far as this node knows. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.route;
 
+import io.meridian.engine.Quorums;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
@@ -107,18 +108,16 @@ public final class FailoverSafety {
         }
         Set<RegionId> covered = new HashSet<>();
         replicas.forEach((region, nodes) -> {
-            // Half of them intersect every majority.
-            if (2 * nodes.stream().filter(node -> holders.contains(node.name())).count() >= nodes.size()) {
+            if (nodes.stream().filter(node -> holders.contains(node.name())).count() >= Quorums.half(nodes.size())) {
                 covered.add(region);
             }
         });
         // During a change, the log may still name the voters of another region.
         Predicate<RegionId> needsFailover = region -> topology.isChanging()
-                || 2
-                                * replicas.getOrDefault(region, List.of()).stream()
-                                        .filter(group::isVoter)
-                                        .count()
-                        >= group.voters().size();
+                || replicas.getOrDefault(region, List.of()).stream()
+                                .filter(group::isVoter)
+                                .count()
+                        >= Quorums.half(group.voters().size());
         return replicas.keySet().stream()
                 .filter(needsFailover)
                 .filter(lost -> covered.stream().allMatch(lost::equals))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.raft;
 
+import io.meridian.engine.Quorums;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
@@ -117,7 +118,7 @@ public final class RetentionFloors {
                 .map(node -> raft.acknowledgedIndex(raft.configuration().replicaOn(node)))
                 .sorted(Comparator.reverseOrder())
                 .toList();
-        return Math.min(applied, acknowledged.get((nodes.size() - 1) / 2));
+        return Math.min(applied, acknowledged.get(Quorums.half(nodes.size()) - 1));
     }
 
     /** Persists the floors, since a leader cannot measure that of an unreachable region again. */
