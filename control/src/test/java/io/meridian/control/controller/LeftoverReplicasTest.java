@@ -9,12 +9,14 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
+import io.meridian.metadata.OnDemandEdits;
 import io.meridian.metadata.Region;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.TopologyRecord;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
@@ -114,6 +116,57 @@ final class LeftoverReplicasTest {
         assertThat(known.hasForgotten()).isFalse();
         assertThat(replica).doesNotExist();
         assertThat(store.resolve("kept")).doesNotExist();
+    }
+
+    private static Topology withClosedOnDemandGroup(Topology before) throws RefusedException {
+        Topology added = withGroup(before);
+        TopologyRecord.Builder record = added.record().toBuilder();
+        record.getGroupsBuilder(added.groups().indexOf(added.group(ADDED)))
+                .getTenancyBuilder()
+                .setIsOnDemand(true);
+        return OnDemandEdits.closed(new Topology(record.build()), List.of(ADDED), true);
+    }
+
+    /** Follows versions, of which all regions have only the last. */
+    private void followAll(Topology... versions) {
+        LeftoverReplicas leftovers = new LeftoverReplicas(new ClosedReplicas(store));
+        for (Topology version : versions) {
+            leftovers.dispose(new KnownTopology(version), _ -> false);
+        }
+        leftovers.dispose(new KnownTopology(versions[versions.length - 1]), _ -> true);
+    }
+
+    @Test
+    void anAutomaticRemovalByVersion030NeedsNoTombstone() throws Exception {
+        Topology closed = withClosedOnDemandGroup(SEED);
+        Path replica = replicaIn(closed);
+        Topology removed = OnDemandEdits.removed(closed, ADDED);
+
+        followAll(closed, removed, after(removed, edit -> edit.addNode(node("added", AP))));
+
+        assertThat(replica).doesNotExist();
+        assertThat(store.resolve("kept")).doesNotExist();
+    }
+
+    @Test
+    void anyOtherRemovalWithoutATombstoneKeepsTheReplica() throws Exception {
+        Topology closed = withClosedOnDemandGroup(SEED);
+        TopologyEdit byOperator = new TopologyEdit(closed);
+        byOperator.removeGroup(ADDED, _ -> Optional.empty());
+        Topology newEpoch = failedOver(closed, "ap/1");
+        Topology newMetadata = withClosedOnDemandGroup(failedOver(SEED, "ap/0"));
+        List<List<Topology>> histories = List.of(
+                List.of(closed, byOperator.build("remove a group without a leader", "", _ -> true)),
+                List.of(closed, OnDemandEdits.removed(newEpoch, ADDED)),
+                List.of(newEpoch, OnDemandEdits.removed(newEpoch, ADDED)),
+                List.of(newMetadata, OnDemandEdits.removed(newMetadata, ADDED)));
+
+        for (List<Topology> history : histories) {
+            var _ = replicaIn(history.getFirst());
+            followAll(history.toArray(Topology[]::new));
+        }
+
+        assertThat(store.resolve("kept").toFile().list()).hasSameSizeAs(histories);
     }
 
     @Test
