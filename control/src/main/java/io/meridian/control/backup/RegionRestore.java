@@ -124,7 +124,7 @@ final class RegionRestore {
                 .or(() -> config.databases().find(id).map(Database::name))
                 .ifPresent(name -> contestedNotes.add("\ndatabase " + name + " may be restored in " + contenders
                         + " too, after a later move, and is not served until those groups run. To continue without"
-                        + " them: 'admin recover-keys " + name + "'")));
+                        + " them, run 'admin recover-keys " + name + " --dry-run', and confirm with --accept-loss")));
         return contested;
     }
 

@@ -49,8 +49,9 @@ record Contest(GroupSteps own, List<String> silent, boolean isLost) {
                         "the restored group " + contested.group() + " does not serve database " + database.name()
                                 + " until it has heard from " + contested.contenders()
                                 + ", which may be restored with a later copy",
-                        "Start the regions of those groups, restored or empty. To continue without them: "
-                                + "'meridian admin recover-keys " + database.name() + "'.")
+                        "Start the regions of those groups, restored or empty. To continue without them, run "
+                                + "'meridian admin recover-keys " + database.name()
+                                + " --dry-run', and confirm with --accept-loss.")
                 .inGroup(contested.group());
     }
 

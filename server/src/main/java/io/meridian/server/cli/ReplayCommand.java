@@ -45,7 +45,8 @@ final class ReplayCommand extends OperationCommand.Mutating {
     @Option(
             names = "--include",
             paramLabel = "REASON[,REASON]",
-            description = "Also replays the writes of one --database that are held back for these reasons.")
+            description = "Also replays the writes of one --database that are held back for these reasons: "
+                    + "before-barrier, after-barrier, other-restore, rotated, moved, replayed-elsewhere.")
     private @Nullable String included;
 
     @Option(

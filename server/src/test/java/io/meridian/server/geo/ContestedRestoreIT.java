@@ -95,7 +95,7 @@ final class ContestedRestoreIT {
                 }
                 assertThat(state.size()).as(options).isEqualTo(2);
                 assertThat(state.databases().isMain(0)).as(options).isFalse();
-                assertThat(output).contains("database default", "eu/0", "recover-keys");
+                assertThat(output).contains("database default", "eu/0", "recover-keys default --dry-run");
             }
         }
     }
@@ -116,7 +116,8 @@ final class ContestedRestoreIT {
             try (Client client = cluster.client("us-1")) {
                 assertThat(client.pipeline(USES_OF_THE_DATABASE)).allMatch(ContestedRestoreIT::isRefusal);
             }
-            assertThat(operator.post("us-1", "doctor").body()).contains("keys-unserved", "eu/0", "recover-keys");
+            assertThat(operator.post("us-1", "doctor").body())
+                    .contains("keys-unserved", "eu/0", "recover-keys default --dry-run");
             assertThat(operator.refusal("us-1", "move-database?name=default&to=us/1&run=early"))
                     .isNotEmpty();
 
