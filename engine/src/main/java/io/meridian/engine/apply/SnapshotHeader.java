@@ -11,13 +11,6 @@ public final class SnapshotHeader {
 
     /** Returns a state without keys; throws CorruptBytesException for any corruption. */
     public static GroupState read(InputStream in, CommandTable commands) throws IOException {
-        BlockReader blocks = new BlockReader(in);
-        var _ = blocks.readVersion(SnapshotCursor.MAGIC);
-        if (blocks.nextKind() != SnapshotCursor.HEADER) {
-            throw new CorruptSnapshotException("snapshot has no header");
-        }
-        GroupState state = new GroupState(commands);
-        var _ = state.loadHeader(blocks.content(SnapshotCursor.HEADER));
-        return state;
+        return SnapshotReader.header(in, commands);
     }
 }

@@ -73,11 +73,16 @@ public final class SnapshotReader {
         }
     }
 
-    /** Reads a snapshot's {@link GroupState#incarnation} from its header only. */
-    public static long incarnation(InputStream in, CommandTable commands) throws IOException {
+    /** Reads the start of a snapshot into a state without keys. Throws CorruptBytesException for any corruption. */
+    public static GroupState header(InputStream in, CommandTable commands) throws IOException {
         SnapshotReader reader = new SnapshotReader(in, commands);
         var _ = reader.readHeader();
-        return reader.state.incarnation();
+        return reader.state;
+    }
+
+    /** Reads a snapshot's {@link GroupState#incarnation} from its header only. */
+    public static long incarnation(InputStream in, CommandTable commands) throws IOException {
+        return header(in, commands).incarnation();
     }
 
     /** Whether any database is asleep in a snapshot; reads only its first bytes. */
@@ -87,9 +92,7 @@ public final class SnapshotReader {
 
     /** Reads only which databases are asleep in a snapshot, which is complete only with their files. */
     public static List<SleepingKeys> sleepers(InputStream in, CommandTable commands) throws IOException {
-        SnapshotReader reader = new SnapshotReader(in, commands);
-        var _ = reader.readHeader();
-        return reader.state.residency().sleepers();
+        return header(in, commands).residency().sleepers();
     }
 
     /**
@@ -97,11 +100,10 @@ public final class SnapshotReader {
      * feature level 3, where only the keys would tell.
      */
     public static Optional<IntStream> databaseIds(InputStream in, CommandTable commands) throws IOException {
-        SnapshotReader reader = new SnapshotReader(in, commands);
-        var _ = reader.readHeader();
-        return reader.state.featureLevel() < FeatureLevels.LEVEL_3
+        GroupState state = header(in, commands);
+        return state.featureLevel() < FeatureLevels.LEVEL_3
                 ? Optional.empty()
-                : Optional.of(reader.state.keys().auxiliary().databaseIds());
+                : Optional.of(state.keys().auxiliary().databaseIds());
     }
 
     /** Reads the header and the stubs; returns the number of keys in all databases. */
