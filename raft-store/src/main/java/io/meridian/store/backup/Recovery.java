@@ -5,7 +5,6 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
-import io.meridian.engine.apply.SnapshotHeader;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
@@ -250,7 +249,7 @@ public final class Recovery {
                 continue;
             }
             try {
-                onHeader.accept(SnapshotHeader.read(
+                onHeader.accept(SnapshotReader.header(
                         new PartsStream(
                                 backup.snapshotParts(),
                                 part -> files.get(backup.names().snapshot(part))),
