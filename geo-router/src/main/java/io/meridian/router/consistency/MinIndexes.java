@@ -31,6 +31,9 @@ public final class MinIndexes {
     private int[] seenOnTenure = {};
     // The entries of adopted tokens whose epochs this node did not know; nearly always empty.
     private SessionToken ahead = NONE;
+    // The last claim that names such an epoch. It is returned unchanged: an edge would take any addition for proof of
+    // the whole token, and pass a forged epoch on to other clients.
+    private SessionToken claimAhead = NONE;
     // The cached text of the session token, valid until an index changes.
     private String text = "";
     private boolean isTextStale = true;
@@ -161,6 +164,12 @@ public final class MinIndexes {
             proven = before;
         }
         advance(token);
+        if (!ahead.seen().isEmpty()
+                && token.seen().stream()
+                        .anyMatch(seen -> routes.get().stream().anyMatch(route -> hasMissed(route, seen)))) {
+            claimAhead = token;
+            isTextStale = true;
+        }
     }
 
     private void advance(SessionToken token) {
@@ -215,6 +224,7 @@ public final class MinIndexes {
     private void copyFrom(MinIndexes other) {
         isTextStale = true;
         ahead = other.ahead;
+        claimAhead = other.claimAhead;
         // Never modified in place.
         ordinals = other.ordinals;
         if (indexes.length != other.indexes.length) {
@@ -239,7 +249,7 @@ public final class MinIndexes {
     public String text() {
         if (isTextStale) {
             isTextStale = false;
-            text = tokens.write(token());
+            text = tokens.write(claimAhead.seen().isEmpty() ? token() : claimAhead);
         }
         return text;
     }
@@ -265,6 +275,7 @@ public final class MinIndexes {
         isTextStale = true;
         proven = null;
         ahead = NONE;
+        claimAhead = NONE;
         ordinals = new int[0];
         indexes = new long[0];
         incarnations = new long[0];

@@ -52,6 +52,23 @@ class MinIndexesTest {
     }
 
     @Test
+    void aClaimedEpochIsNotMixedWithIndexesThatAnEdgeWouldRemember() {
+        try (EngineReplica other = new EngineReplica("eu/0", "eu-1")) {
+            GroupRoute second =
+                    new GroupRoute(1, Topologies.of("eu eu-1").groups().getFirst(), other, "eu-1");
+            MinIndexes split = new MinIndexes(() -> List.of(route, second), () -> topology, SingleNode.tokens());
+            split.claim(afterFailover(7));
+            split.recordLocalRead(second, other.incarnation(), 900);
+
+            assertThat(SingleNode.tokens().read(split.text())).contains(afterFailover(7));
+
+            split.forgetClaims();
+
+            assertThat(SingleNode.tokens().read(split.text())).contains(split.proven());
+        }
+    }
+
+    @Test
     void theEpochOfAnAbandonedFailoverIsIgnored() {
         minIndexes.raise(afterFailover(7));
 
