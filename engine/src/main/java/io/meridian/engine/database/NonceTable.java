@@ -197,6 +197,25 @@ public final class NonceTable {
         };
     }
 
+    /** Adds what {@link #frozen} wrote, so that whatever either table refuses is refused. */
+    public void addFrom(ByteReader in, long nowSeconds) {
+        TreeMap<Long, Long> ranges = new TreeMap<>(closed);
+        for (int left = in.count(); left > 0; left--) {
+            ranges.merge(in.i64(), in.i64(), Math::max);
+        }
+        closed.clear();
+        ranges.forEach((first, last) -> closed.merge(isClosed(first) ? closed.lastKey() : first, last, Math::max));
+        while (closed.size() > RANGES_MAX) {
+            mergeNearestRanges(nowSeconds);
+        }
+        int before = nonces.size();
+        for (int left = in.count(); left > 0; left--) {
+            nonces.add(new Nonce(in.i64(), in.i64()));
+        }
+        nonces.removeIf(nonce -> isClosed(nonce.second));
+        memory.add((long) NONCE_BYTES * (nonces.size() - before));
+    }
+
     /** Replaces the content with what {@link #frozen} wrote. */
     public void replace(ByteReader in) {
         clear();

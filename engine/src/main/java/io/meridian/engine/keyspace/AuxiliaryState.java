@@ -212,8 +212,9 @@ public final class AuxiliaryState {
      *
      * @param mainOnly whether to drop the state that only the main group has
      * @param shared whether to drop the state that every group of the database has
+     * @param signatures whether to drop the used signatures
      */
-    void drop(int database, boolean mainOnly, boolean shared) {
+    void drop(int database, boolean mainOnly, boolean shared, boolean signatures) {
         if (mainOnly) {
             AclUsers removed = users.remove(database);
             if (removed != null) {
@@ -224,6 +225,8 @@ public final class AuxiliaryState {
             queueUsages.remove(database);
             topicUsages.remove(database);
             imports.remove(database);
+        }
+        if (signatures) {
             Optional.ofNullable(nonceTables.remove(database)).ifPresent(NonceTable::clear);
         }
         if (shared) {
@@ -272,7 +275,7 @@ public final class AuxiliaryState {
             public void free(int database) {
                 keys.flushes().dropDatabase(database);
                 restoreLocks.remove(database);
-                drop(database, true, true);
+                drop(database, true, true, true);
             }
         });
     }

@@ -230,6 +230,9 @@ public interface KeyspaceView {
     /** The progress of restores into the group's databases; only their commands may change it. */
     RestoreLocks restoreLocks();
 
+    /** The id of the last import into one of the group's databases; 0 for none, and after a restore. */
+    long lastImportId(int database);
+
     /** The subscriber counts of all databases of the group; only a mutation may change them. */
     SubscriberTable subscribers();
 

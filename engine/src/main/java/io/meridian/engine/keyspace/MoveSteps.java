@@ -108,7 +108,9 @@ public final class MoveSteps {
                 keys.flushes().drop(database, HiddenKeyspace.NUMBER);
                 storage.removedForeign(database, foreignBytes, keys.wallSecond(nowMillis));
             }
-            keys.auxiliary().drop(database, !now.isMain(), !now.servesAny());
+            // From level 4, every group of the database records signatures.
+            boolean keepsSignatures = keys.featureLevel() >= FeatureLevels.LEVEL_4 ? now.servesAny() : now.isMain();
+            keys.auxiliary().drop(database, !now.isMain(), !now.servesAny(), !keepsSignatures);
             return put(now.swept(Stage.SETTLED, 0));
         }
         NumberedKeys held = keys.at(database, number);

@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.usage.StorageByDay;
@@ -32,6 +33,8 @@ import java.util.Queue;
  *       | 22 storage history                           see StorageByDay
  *       | 23 usage of the queue                        see QueueUsage
  *       | 24 usage of the topics                       see TopicUsage
+ *       | 25 nonces                                    as in a snapshot, but added to the existing ones
+ *       | 26 the last import                           see ImportProgress
  * </pre>
  */
 final class MovedBatch {
@@ -46,6 +49,8 @@ final class MovedBatch {
     static final int STORAGE = 22;
     static final int QUEUE_USAGE = 23;
     static final int TOPIC_USAGE = 24;
+    static final int MORE_NONCES = 25;
+    static final int IMPORT = 26;
     static final int RECORD = 6;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
@@ -88,6 +93,8 @@ final class MovedBatch {
                 case USERS -> keys.auxiliary().users(database, AclUsers.readFrom(in));
                 case USAGE -> keys.auxiliary().usage(database, UsageByDay.readFrom(in));
                 case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
+                case MORE_NONCES -> keys.auxiliary().noncesToChange(database).addFrom(in, keys.wallSecond(nowMillis));
+                case IMPORT -> keys.auxiliary().importProgress(database, ImportProgress.readFrom(in));
                 case USAGE_EXTRAS -> keys.auxiliary().usageToChange(database).readExtrasFrom(in);
                 case QUEUE_USAGE -> keys.auxiliary().queueUsage(database, QueueUsage.readFrom(in));
                 case TOPIC_USAGE -> keys.auxiliary().topicUsage(database, TopicUsage.readFrom(in));

@@ -295,6 +295,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
+    public long lastImportId(int id) {
+        return keys.auxiliary().importProgress(id).id();
+    }
+
+    @Override
     public RecordTable records() {
         return keys.auxiliary().records();
     }

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.HiddenKeyspace;
@@ -258,6 +259,7 @@ public final class OutboundKeys {
         // The mover compares the groups' feature levels when the copy starts, and again once the keys were released.
         boolean hasLevel3 =
                 initialLevel >= FeatureLevels.LEVEL_3 || auxiliary.ownerships().isAt(database, KeyOwnership.Stage.LEFT);
+        boolean hasLevel4 = initialLevel >= FeatureLevels.LEVEL_4;
         if (hasLevel3 && !from.groups().stream().allMatch(to::has)) {
             auxiliary
                     .storage()
@@ -281,7 +283,18 @@ public final class OutboundKeys {
             if (hasLevel3) {
                 auxiliary.topicUsage(database).ifPresent(topics -> batch.add(MovedBatch.TOPIC_USAGE, topics::writeTo));
             }
-            auxiliary.nonces(database).ifPresent(nonces -> batch.add(MovedBatch.NONCES, nonces.frozen()));
+            ImportProgress last = auxiliary.importProgress(database);
+            if (hasLevel4 && last.id() != 0) {
+                // It has ended, because an active import prevents the switch.
+                batch.add(MovedBatch.IMPORT, new ImportProgress(last.id(), last.commands(), 0)::writeTo);
+            }
+        }
+        // A group that stays the main one keeps its signatures to itself. They include those of the requests that wait
+        // for this move, which the target would refuse.
+        KeyOwnership own = auxiliary.ownerships().partial(database);
+        if (movesMain() || (hasLevel4 && own != null && !own.group().equals(from.main()))) {
+            int kind = hasLevel4 ? MovedBatch.MORE_NONCES : MovedBatch.NONCES;
+            auxiliary.nonces(database).ifPresent(nonces -> batch.add(kind, nonces.frozen()));
         }
         DatabaseCopy copy = auxiliary.databases().find(database);
         if (copy != null) {

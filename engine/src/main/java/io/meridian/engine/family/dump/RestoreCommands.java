@@ -4,6 +4,7 @@ package io.meridian.engine.family.dump;
 import static io.meridian.engine.command.Family.MERIDIAN;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
@@ -191,6 +192,13 @@ public final class RestoreCommands {
     /** Builds the query for a database's lock. It is sent with the id {@link OpenDatabases#SYSTEM_ID}. */
     public static Args statusLine(int database) {
         return line("STATUS", database);
+    }
+
+    /** The id of the last import, which follows the lock in a status; 0 for none, or from a version before 0.4.0. */
+    public static long importIdIn(Bytes status) {
+        ByteReader in = new ByteReader(status);
+        var _ = RestoreLock.readFrom(in);
+        return in.isAtEnd() ? 0 : in.i64();
     }
 
     private static Args line(String name, long id, Bytes... more) {
@@ -383,7 +391,10 @@ public final class RestoreCommands {
             if (!keys.databases().isWritable(database)) {
                 return keys.databases().isDropped(database) ? Errors.DATABASE_DELETED : Errors.DATABASE_NOT_OPEN;
             }
-            return reply(keys.restoreLocks().of(database));
+            ByteWriter out = new ByteWriter(64);
+            keys.restoreLocks().of(database).writeTo(out);
+            out.i64(keys.lastImportId(database));
+            return new Reply.Bulk(out.toBytes());
         };
     }
 
