@@ -10,11 +10,13 @@ import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.Operator;
+import io.meridian.store.files.IdentityFile;
 import io.meridian.store.lost.LostFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +43,9 @@ final class HeldWritesIT {
     private BackedUpDatabase scripted;
     private BackedUpDatabase granted;
     private BackedUpDatabase twice;
+    private BackedUpDatabase late;
+    private BackedUpDatabase interrupted;
+    private BackedUpDatabase imported;
 
     @BeforeAll
     void loseWrites(@TempDir Path folder) throws Exception {
@@ -56,7 +61,8 @@ final class HeldWritesIT {
         repaired.run("us-1", "DEL a", "FLUSHALL");
         repaired.restore(repairedFrom);
         repaired.run("us-1", "SET after 1");
-        for (BackedUpDatabase one : List.of(restoredLater, restoredEarlier, rotated, twice)) {
+        for (BackedUpDatabase one :
+                List.of(restoredLater, restoredEarlier, rotated, twice, late, interrupted, imported)) {
             one.run("us-1", "INCR n");
         }
         flushed.run("us-1", "SET before 1", "MULTI", "FLUSHDB", "SET inside 1", "EXEC", "SWAPDB 0 1", "SET after 1");
@@ -84,6 +90,11 @@ final class HeldWritesIT {
         restoredLaterFrom = restoredLater.backUp("empty");
         restoredEarlier = create("earlier");
         restoredEarlier.restore(restoredEarlier.backUp("empty"));
+        assertThat(restoredEarlier.run("us-1", "MERIDIAN IMPORT-BEGIN 6 FLUSH", "MERIDIAN IMPORT-END 6"))
+                .containsExactly("OK", "0");
+        late = create("late");
+        interrupted = create("interrupted");
+        imported = create("imported");
         rotated = create("rotated");
         flushed = create("flushed");
         scripted = create("scripted");
@@ -125,7 +136,7 @@ final class HeldWritesIT {
     }
 
     @Test
-    void aRestoreThatBothSidesHaveHoldsNothingBack() {
+    void aRestoreOrImportThatBothSidesHaveHoldsNothingBack() {
         done(restoredEarlier, "");
         assertThat(restoredEarlier.run("za-1", "GET n")).containsExactly("1");
     }
@@ -180,14 +191,50 @@ final class HeldWritesIT {
         RecordStore records = cluster.node("us-1").catalog().records();
         records.sync();
         assertThat(records.list("replays/")).hasSize(1);
-        String other = records.list("replays/").getFirst().key() + "-of-another-node";
+        String own = records.list("replays/").getFirst().key();
+        String other = own + "-of-another-node";
         records.change(batch -> batch.put(other, ByteString.copyFromUtf8("0")));
         try {
             assertThat(incomplete(twice, "")).contains("replayed-elsewhere", "replayed 0 writes");
+
+            // The first replay of a folder deletes old records, which still count.
+            records.change(batch -> batch.delete(own));
+            done(late, "&include=replayed-elsewhere");
+            assertThat(records.get(other)).isEmpty();
+            assertThat(incomplete(twice, "")).contains("replayed-elsewhere", "replayed 0 writes");
         } finally {
-            records.change(batch -> batch.delete(other));
+            records.change(batch -> List.of(other, "replays-deleted").forEach(batch::delete));
         }
         assertThat(done(twice, "")).contains("replayed 1 writes");
+    }
+
+    @Test
+    void aReplayDoesNotCrossAnImportAfterTheFailover() {
+        assertThat(imported.run("za-1", "MERIDIAN IMPORT-BEGIN 7 FLUSH", "MERIDIAN IMPORT-END 7"))
+                .containsExactly("OK", "0");
+        assertThat(incomplete(imported, "")).contains("other-restore", "replayed 0 writes");
+        assertThat(done(imported, "&include=other-restore")).contains("replayed 1 writes");
+    }
+
+    @Test
+    void anUnrecordedBatchIsResentOnlyWhileItsIdempotencyKeysLast() throws Exception {
+        Path obstacle = Files.createDirectory(lost.resolve("replayed.tmp"));
+        try {
+            assertThat(incomplete(interrupted, "")).contains("the progress cannot be recorded");
+        } finally {
+            Files.delete(obstacle);
+        }
+        assertThat(done(interrupted, "&dry-run")).contains("would replay 1 writes");
+
+        IdentityFile inFlight = new IdentityFile(lost, "in-flight");
+        Map<String, String> batches = inFlight.read();
+        batches.replaceAll((_, batch) -> batch.replaceFirst("[0-9]+", "0"));
+        inFlight.write(batches);
+        assertThat(incomplete(interrupted, "")).contains("--include interrupted", "replayed 0 writes");
+
+        assertThat(done(interrupted, "&include=interrupted")).contains("replayed 1 writes");
+        assertThat(interrupted.run("za-1", "GET n")).containsExactly("1");
+        assertThat(inFlight.read()).isEmpty();
     }
 
     private String fileOf(BackedUpDatabase database, String suffix) throws IOException {

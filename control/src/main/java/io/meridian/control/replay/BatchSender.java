@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /** Sends lost writes to the groups' leaders and waits for the replies. Not thread-safe. */
 final class BatchSender {
@@ -41,13 +43,14 @@ final class BatchSender {
      * Applies the first of these writes, and as many of the following ones as fit into its batch.
      *
      * @param writes all of one database
+     * @param mayBeApplied receives the index of each write that was sent and not refused, even if this method throws
      * @return the replies of the leading writes that are done; at least one
      */
-    List<Reply> send(List<LostWrite> writes) throws ReplayStoppedException {
+    List<Reply> send(List<LostWrite> writes, IntConsumer mayBeApplied) throws ReplayStoppedException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
         try {
             while (true) {
-                List<Reply> replies = sendOnce(writes);
+                List<Reply> replies = sendOnce(writes, mayBeApplied);
                 int done = 0;
                 while (done < replies.size() && refusalIn(replies.get(done)).isEmpty()) {
                     done++;
@@ -75,7 +78,7 @@ final class BatchSender {
         }
     }
 
-    private List<Reply> sendOnce(List<LostWrite> writes)
+    private List<Reply> sendOnce(List<LostWrite> writes, IntConsumer mayBeApplied)
             throws InterruptedException, TimeoutException, ReplayStoppedException {
         int database = writes.getFirst().database();
         Database definition = router.catalog()
@@ -100,10 +103,20 @@ final class BatchSender {
             }
         }
         List<Reply> replies = new ArrayList<>();
-        for (String group : batch.groups()) {
-            replies.addAll(proposer.run(group, commands -> batch.fill(commands, group, database, provenance)));
+        try {
+            for (String group : batch.groups()) {
+                replies.addAll(proposer.run(group, commands -> batch.fill(commands, group, database, provenance)));
+            }
+        } catch (InterruptedException | TimeoutException | RuntimeException unanswered) {
+            IntStream.range(0, batch.size()).forEach(mayBeApplied);
+            throw unanswered;
         }
         replies.replaceAll(ScriptReport::removedFrom);
+        for (int i = 0; i < replies.size(); i++) {
+            if (refusalIn(replies.get(i)).isEmpty()) {
+                mayBeApplied.accept(replies.size() == batch.size() ? i : 0);
+            }
+        }
         if (replies.size() == batch.size()) {
             return replies;
         }

@@ -2,6 +2,7 @@
 package io.meridian.control.replay;
 
 import io.meridian.metadata.Catalog;
+import io.meridian.store.lost.InFlightWrites;
 import io.meridian.store.lost.LostFolder;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -16,6 +17,9 @@ final class FolderHolds {
     private final CopyCheck copies;
     private final Catalog catalog;
     private final Map<Integer, Set<Hold>> byDatabase = new HashMap<>();
+    private final InFlightWrites inFlight;
+    // By database, as of its first use, so that the count and the replay agree.
+    private final Map<Integer, Set<Long>> interrupted = new HashMap<>();
     private final Map<Integer, Long> lastBarriers = new HashMap<>();
 
     FolderHolds(LostFolder folder, SurvivingHistory history, CopyCheck copies, Catalog catalog) throws IOException {
@@ -23,6 +27,7 @@ final class FolderHolds {
         this.history = history.since(folder);
         this.copies = copies;
         this.catalog = catalog;
+        this.inFlight = folder.inFlight();
     }
 
     /** Records a barrier at a 1-based position among its database's writes. Pass all of them first, in order. */
@@ -34,6 +39,9 @@ final class FolderHolds {
     Set<Hold> of(int database, long position) {
         Set<Hold> holds = EnumSet.noneOf(Hold.class);
         holds.addAll(byDatabase.computeIfAbsent(database, this::find));
+        if (interrupted.computeIfAbsent(database, this::findInterrupted).contains(position)) {
+            holds.add(Hold.INTERRUPTED);
+        }
         long barrier = Math.max(
                 lastBarriers.getOrDefault(database, -1L),
                 history.baselineOf(database).writesBeforeRestore());
@@ -43,11 +51,25 @@ final class FolderHolds {
         return holds;
     }
 
+    private Set<Long> findInterrupted(int database) {
+        InFlightWrites.Batch batch = inFlight.of(database);
+        return history.isDeduplicated(batch.sentMillis()) ? Set.of() : batch.positions();
+    }
+
+    /** The positions of the writes that may have been applied without being recorded. */
+    Set<Long> inFlight(int database) {
+        return inFlight.of(database).positions();
+    }
+
+    void saveInFlight(int database, Set<Long> positions) throws IOException {
+        inFlight.save(database, positions, history.nowMillis());
+    }
+
     private Set<Hold> find(int id) {
         Set<Hold> holds = EnumSet.noneOf(Hold.class);
         catalog.find(id).ifPresent(database -> {
             holds.addAll(history.recordedHolds(database));
-            if (history.hasOtherRestoreInGroup(database)) {
+            if (history.hasOtherRestoreInGroup(database) || history.hasOtherImport(database)) {
                 holds.add(Hold.OTHER_RESTORE);
             }
             if (copies.isInDoubt(folder, database)) {

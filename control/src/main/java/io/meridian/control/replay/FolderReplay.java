@@ -18,6 +18,7 @@ import io.meridian.store.lost.ReplayProgress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +29,8 @@ import java.util.function.IntPredicate;
  * One replay of one folder of lost writes. Not thread-safe.
  *
  * <p>Progress is recorded in the folder after each batch. A batch that was applied but not recorded is resent by the
- * next run, and the group deduplicates its writes by their idempotency keys.
+ * next run, and the group deduplicates its writes by their idempotency keys. Once those may have expired, the
+ * batch is held back.
  */
 final class FolderReplay {
     /** The maximum number of writes per batch; a batch also takes at most half the bytes of an entry. */
@@ -223,11 +225,45 @@ final class FolderReplay {
         }
     }
 
+    /** Marks the pending writes as in flight while it sends them, so that the mark outlasts a crash. */
     private void flush(Pending own, BatchSender sender, Runnable progress) throws ReplayStoppedException {
+        if (own.writes.isEmpty()) {
+            return;
+        }
+        int database = own.writes.getFirst().write().database();
+        Set<Long> inDoubt = new HashSet<>(holds.inFlight(database));
+        Set<Long> all = new HashSet<>(inDoubt);
+        own.writes.forEach(one -> all.add(one.position()));
+        saveInFlight(database, all);
+        try {
+            send(own, sender, inDoubt, progress);
+        } finally {
+            saveInFlight(database, inDoubt);
+        }
+    }
+
+    private void saveInFlight(int database, Set<Long> positions) throws ReplayStoppedException {
+        // A stopping node interrupts the thread, which would close the file.
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            holds.saveInFlight(database, positions);
+        } catch (IOException failed) {
+            throw new ReplayStoppedException("the progress cannot be recorded: " + FileErrors.text(failed));
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** @param inDoubt kept up to date with the positions of the writes that may be applied and are not recorded */
+    private void send(Pending own, BatchSender sender, Set<Long> inDoubt, Runnable progress)
+            throws ReplayStoppedException {
         while (!own.writes.isEmpty()) {
             holds.beforeBatch(own.writes.getFirst().write().database());
-            List<Reply> replies =
-                    sender.send(own.writes.stream().map(Numbered::write).toList());
+            List<Long> positions = own.writes.stream().map(Numbered::position).toList();
+            List<Reply> replies = sender.send(
+                    own.writes.stream().map(Numbered::write).toList(), index -> inDoubt.add(positions.get(index)));
             for (Reply reply : replies) {
                 Numbered done = own.writes.removeFirst();
                 ReplayCounts tally = tallyOf(done.write());
@@ -249,6 +285,7 @@ final class FolderReplay {
             } catch (IOException failed) {
                 throw new ReplayStoppedException("the progress cannot be recorded: " + FileErrors.text(failed));
             }
+            positions.subList(0, replies.size()).forEach(inDoubt::remove);
             progress.run();
         }
         own.bytes = 0;

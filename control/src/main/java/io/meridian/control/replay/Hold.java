@@ -9,9 +9,10 @@ import java.util.Optional;
 enum Hold {
     BEFORE_BARRIER("they precede a lost restore, import or flush, which may have undone them"),
     AFTER_BARRIER("they follow a lost restore, import or flush, which is not replayed"),
-    OTHER_RESTORE("the database may have had a restore on only one side of the failover"),
+    OTHER_RESTORE("the database may have had a restore or an import on only one side of the failover"),
     ROTATED("the database's token may have been rotated since, so review them first"),
     MOVED("a move may have copied them, and the record of its switch is gone"),
+    INTERRUPTED("an interrupted replay may have applied them, too long ago for duplicates to be recognized"),
     REPLAYED_ELSEWHERE("another node began to replay them too long ago for duplicates to be recognized");
 
     private final String reason;

@@ -3,32 +3,39 @@ package io.meridian.control.replay;
 
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.GroupCalls;
+import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.metadata.Database;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.router.route.GroupRoute;
+import io.meridian.router.route.InternalProposer;
 import io.meridian.store.lost.Baseline;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostMoves;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Finds what has happened to a database since its lost writes, and rules out their replay: a restore, a token rotation,
- * or a replay at another node. None of that needs more than feature level 3. Its methods throw ControlException.
+ * Finds what has happened to a database since its lost writes, and rules out their replay: a restore, an import, a
+ * token rotation, or a replay at another node. None of that needs more than feature level 3. Its methods throw
+ * ControlException.
  */
 public final class SurvivingHistory {
     /** Followed by a failover and a folder. The value is the time of that folder's first replay. */
@@ -36,6 +43,12 @@ public final class SurvivingHistory {
 
     /** Half of the hour for which a database keeps idempotency keys at least; the rest allows for clock skew. */
     private static final Duration DEDUPLICATED = Duration.ofMinutes(30);
+
+    /** A Bloom filter of the failovers whose records were deleted. A false positive only holds writes back. */
+    private static final String DELETED = "replays-deleted";
+
+    private static final int DELETED_BITS = 1 << 16;
+    private static final Duration RETENTION = Duration.ofDays(30);
 
     private final GroupCalls groups;
     private final RecordStore records;
@@ -64,6 +77,34 @@ public final class SurvivingHistory {
     private boolean hasRecords() {
         // The node may still be copying the metadata group, and not know its level.
         return records.revision() > 0 || groups.hasLevel(groups.metadataGroup());
+    }
+
+    private long ageMillisOf(StoredRecord replay) {
+        return clock.millis() - Long.parseLong(replay.value().toStringUtf8());
+    }
+
+    private void deleteOldRecords(RecordBatch batch) {
+        List<String> old = records.stream(PREFIX)
+                .filter(replay -> ageMillisOf(replay) > RETENTION.toMillis())
+                .limit(RecordBatch.KEYS_MAX / 2)
+                .map(StoredRecord::key)
+                .toList();
+        if (!old.isEmpty()) {
+            BitSet deleted = bitsOf(batch.get(DELETED));
+            for (String key : old) {
+                deleted.set(bitOf(key.substring(0, key.lastIndexOf('/') + 1)));
+                batch.delete(key);
+            }
+            batch.put(DELETED, ByteString.copyFrom(deleted.toByteArray()));
+        }
+    }
+
+    private static BitSet bitsOf(Optional<ByteString> stored) {
+        return BitSet.valueOf(stored.orElse(ByteString.EMPTY).asReadOnlyByteBuffer());
+    }
+
+    private static int bitOf(String prefix) {
+        return Math.floorMod(prefix.hashCode(), DELETED_BITS);
     }
 
     /** The history as it concerns one folder. */
@@ -103,15 +144,39 @@ public final class SurvivingHistory {
                     .isPresent()) {
                 holds.add(Hold.OTHER_RESTORE);
             }
-            if (records.stream(prefix()).anyMatch(this::isOldReplayElsewhere)) {
+            if (records.stream(prefix()).anyMatch(this::isOldReplayElsewhere)
+                    || bitsOf(records.get(DELETED).map(StoredRecord::value)).get(bitOf(prefix()))) {
                 holds.add(Hold.REPLAYED_ELSEWHERE);
             }
             return holds;
         }
 
         private boolean isOldReplayElsewhere(StoredRecord replay) {
-            long age = clock.millis() - Long.parseLong(replay.value().toStringUtf8());
-            return !replay.key().equals(prefix() + folder) && Math.abs(age) > DEDUPLICATED.toMillis();
+            return !replay.key().equals(prefix() + folder) && Math.abs(ageMillisOf(replay)) > DEDUPLICATED.toMillis();
+        }
+
+        long nowMillis() {
+            return clock.millis();
+        }
+
+        /** Whether the idempotency keys of writes that were sent at this time are certain to exist still. */
+        boolean isDeduplicated(long sentMillis) {
+            return Math.abs(clock.millis() - sentMillis) <= DEDUPLICATED.toMillis();
+        }
+
+        /** Whether the database's main group has an import that the old replica did not have as its last. */
+        boolean hasOtherImport(Database database) {
+            String main = groups.layoutOf(database).main();
+            InternalProposer.Result status =
+                    groups.read(main, OpenDatabases.SYSTEM_ID, RestoreCommands.statusLine(database.id()));
+            if (status.reply() instanceof Reply.Failure failure
+                    && (failure.equals(Errors.DATABASE_DELETED)
+                            || failure.equals(Errors.DATABASE_NOT_OPEN)
+                            || !groups.hasLevel(main))) {
+                return false;
+            }
+            long id = RestoreCommands.importIdIn(GroupCalls.bulkOf(status));
+            return id != 0 && id != baselineOf(database.id()).importId();
         }
 
         /** Whether the group that lost the writes has been restored, or has another last restore of the database. */
@@ -137,7 +202,10 @@ public final class SurvivingHistory {
         void recordReplay() {
             String key = prefix() + folder;
             if (hasRecords() && records.get(key).isEmpty()) {
-                records.change(batch -> batch.put(key, ByteString.copyFromUtf8(Long.toString(clock.millis()))));
+                records.change(batch -> {
+                    deleteOldRecords(batch);
+                    batch.put(key, ByteString.copyFromUtf8(Long.toString(clock.millis())));
+                });
             }
         }
 

@@ -9,8 +9,10 @@ package io.meridian.store.lost;
  * @param tokenGeneration the oldest that a lost write can have used
  * @param writesBeforeRestore how many of the database's writes precede the last step of a restore in the old log; -1
  *     if there is no such step, or if {@code restoreId} accounts for it
+ * @param importId that of the last import; 0 for none, or if it is unknown
  */
-public record Baseline(long incarnation, long restoreId, long tokenGeneration, long writesBeforeRestore) {
-    /** Differs from the state of every database that has ever had a restore or a rotation. */
-    public static final Baseline UNKNOWN = new Baseline(0, 0, 0, -1);
+public record Baseline(
+        long incarnation, long restoreId, long tokenGeneration, long writesBeforeRestore, long importId) {
+    /** Differs from the state of every database that has ever had a restore, an import or a rotation. */
+    public static final Baseline UNKNOWN = new Baseline(0, 0, 0, -1, 0);
 }

@@ -34,6 +34,7 @@ final class BaselineScan {
     private static final class Found {
         long incarnation;
         long restoreId;
+        long importId;
         long tokenGeneration = Long.MAX_VALUE;
         long writesBeforeRestore;
     }
@@ -78,6 +79,7 @@ final class BaselineScan {
         Found found = new Found();
         found.incarnation = state.incarnation();
         found.restoreId = keys.restoreLocks().of(database).id();
+        found.importId = keys.lastImportId(database);
         found.tokenGeneration = copy == null ? 0 : copy.tokenGeneration();
         return found;
     }
@@ -92,7 +94,11 @@ final class BaselineScan {
             all.put(
                     database,
                     new Baseline(
-                            own.incarnation, own.restoreId, generation, isRestored ? own.writesBeforeRestore : -1));
+                            own.incarnation,
+                            own.restoreId,
+                            generation,
+                            isRestored ? own.writesBeforeRestore : -1,
+                            own.importId));
         });
         return new Baselines(all, flushing);
     }

@@ -34,7 +34,9 @@ record Baselines(Map<Integer, Baseline> byDatabase, BitSet flushing) {
                     long[] fields = Arrays.stream(text.split(" "))
                             .mapToLong(Long::parseLong)
                             .toArray();
-                    all.put(Integer.parseInt(name), new Baseline(fields[0], fields[1], fields[2], fields[3]));
+                    all.put(
+                            Integer.parseInt(name),
+                            new Baseline(fields[0], fields[1], fields[2], fields[3], fields[4]));
                 }
             });
             return Optional.of(new Baselines(all, Refusals.decoded(values.getOrDefault(FLUSHING, ""))));
@@ -48,7 +50,7 @@ record Baselines(Map<Integer, Baseline> byDatabase, BitSet flushing) {
         byDatabase.forEach((database, one) -> values.put(
                 database.toString(),
                 one.incarnation() + " " + one.restoreId() + " " + one.tokenGeneration() + " "
-                        + one.writesBeforeRestore()));
+                        + one.writesBeforeRestore() + " " + one.importId()));
         new IdentityFile(folder, NAME).write(values);
     }
 

@@ -396,4 +396,9 @@ public record LostFolder(Path path) {
     public ReplayProgress progress() throws IOException {
         return new ReplayProgress(path);
     }
+
+    /** Reads which writes an interrupted replay may have applied. */
+    public InFlightWrites inFlight() throws IOException {
+        return new InFlightWrites(path);
+    }
 }

@@ -39,19 +39,19 @@ final class BaselinesTest {
     void aRestoreIsFoundInTheOldLog() throws IOException {
         Baseline found =
                 check(true, Args.of("DEL", "a"), lock(), RestoreCommands.flushLine(RESTORE), Args.of("DEL", "b"));
-        assertThat(found).isEqualTo(new Baseline(INCARNATION, 0, 0, 1));
+        assertThat(found).isEqualTo(new Baseline(INCARNATION, 0, 0, 1, 0));
     }
 
     @Test
     void aRestoreBeforeTheFirstWriteIsToldByItsId() throws IOException {
         Baseline found = check(true, lock(), RestoreCommands.flushLine(RESTORE), Args.of("DEL", "b"));
-        assertThat(found).isEqualTo(new Baseline(INCARNATION, RESTORE, 0, -1));
+        assertThat(found).isEqualTo(new Baseline(INCARNATION, RESTORE, 0, -1, 0));
     }
 
     @Test
     void withoutTheOldStateEveryRestoreInTheLogCountsAsLost() throws IOException {
         Baseline found = check(false, lock(), RestoreCommands.flushLine(RESTORE), Args.of("DEL", "b"));
-        assertThat(found).isEqualTo(new Baseline(0, 0, 0, 0));
+        assertThat(found).isEqualTo(new Baseline(0, 0, 0, 0, 0));
     }
 
     @Test
