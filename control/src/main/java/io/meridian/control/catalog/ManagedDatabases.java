@@ -397,7 +397,8 @@ public final class ManagedDatabases {
 
     /**
      * Turns a configured database into a managed one, with the data, id, name, settings and tokens that it has on this
-     * node. Returns its record, also if it had been adopted for this owner before.
+     * node. Returns its record once that is safe from the loss of a region, also if it had been adopted for this owner
+     * before.
      *
      * @param isDryRun whether only to check, and to return the record that would be written
      */
@@ -426,9 +427,11 @@ public final class ManagedDatabases {
         if (isDryRun) {
             return writeAdopted(store.newBatch(), record);
         }
-        DatabaseRecord adopted = store.computeAfterSync(batch -> writeAdopted(batch, record));
-        var _ = copies.open(adopted, serving, new HashMap<>());
-        return adopted;
+        RecordStore.Revoked<DatabaseRecord> adopted = store.beginRevocation(batch -> writeAdopted(batch, record));
+        var _ = copies.open(adopted.result(), serving, new HashMap<>());
+        // The operator may now remove the entry from the files, and the record is then the only definition.
+        adopted.revocation().confirm();
+        return adopted.result();
     }
 
     private DatabaseRecord writeAdopted(RecordBatch batch, DatabaseRecord record) {

@@ -66,6 +66,14 @@ public final class RecordBatch {
         revokesAccess = true;
     }
 
+    /**
+     * Declares that the batch grants access. It is confirmed like a revocation, because a record that a failover has
+     * lost looks like a revoked one, and so cannot be recovered from a returning node.
+     */
+    public void markAsGrant() {
+        markAsRevocation();
+    }
+
     boolean isRevocation() {
         return revokesAccess;
     }

@@ -106,6 +106,9 @@ public final class ApiKeyEndpoints {
                 .setCreatedMillis(System.currentTimeMillis())
                 .build();
         String owner = ApiKeys.ownerOf(key);
+        // The key may be in effect, and its secret cannot be shown again.
+        call.unknownOutcomeField("api_key_id", key.getId());
+        call.unknownOutcomeField("api_key", secret);
         directory.store().change(batch -> {
             if (team.isPresent()
                     && Teams.roleOf(
@@ -121,6 +124,7 @@ public final class ApiKeyEndpoints {
                     directory.keys().ownedBy(owner).count(), directory.limits().apiKeys(), "API keys", "api-keys");
             OwnerVersions.add(batch, owner);
             ApiKeys.write(batch, key);
+            batch.markAsGrant();
             call.audit(batch, owner, AuditAction.CREATE_API_KEY, key.getId(), key.getName());
         });
         return viewOf(key, secret);

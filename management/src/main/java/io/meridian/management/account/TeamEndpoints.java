@@ -2,6 +2,7 @@
 package io.meridian.management.account;
 
 import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.records.Timeline;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
@@ -111,21 +112,33 @@ public final class TeamEndpoints {
                 .setCreatedMillis(System.currentTimeMillis())
                 .addMembers(member(account, TeamRole.OWNER))
                 .build();
-        directory.store().change(batch -> {
+        Timeline seen = directory.store().timeline();
+        boolean isNew = directory.store().compute(batch -> {
             directory.versions().freeze(batch, account);
             List<TeamRecord> owned = directory
                     .teams()
                     .of(account)
                     .filter(other -> Teams.ownerOf(other).equals(account))
                     .toList();
-            if (owned.stream().anyMatch(other -> other.getName().equals(team.getName()))) {
-                throw ApiErrors.conflict("the account already owns a team named '" + team.getName() + "'");
+            Optional<TeamRecord> earlier = owned.stream()
+                    .filter(other -> other.getName().equals(team.getName()))
+                    .findFirst();
+            call.unknownOutcomeField("team_id", earlier.orElse(team).getId());
+            if (earlier.isPresent()) {
+                return false;
             }
             Directory.requireRoom(owned.size(), directory.limits().teams(), "teams", "teams");
             OwnerVersions.add(batch, account);
             Teams.write(batch, team);
+            batch.markAsGrant();
             call.audit(batch, account, AuditAction.CREATE_TEAM, team.getId(), team.getName());
+            return true;
         });
+        if (!isNew) {
+            // This answer confirms an earlier attempt whose outcome was unknown.
+            directory.store().confirm(seen);
+            throw ApiErrors.conflict("the account already owns a team named '" + team.getName() + "'");
+        }
         return viewOf(team, TeamRole.OWNER);
     }
 
@@ -169,6 +182,7 @@ public final class TeamEndpoints {
             List<TeamMemberRecord> others = without(found.team(), member.getAccount());
             if (others.size() == found.team().getMembersCount()) {
                 Directory.requireRoom(others.size(), directory.limits().members(), "members", "members");
+                batch.markAsGrant();
             } else {
                 // The new role may have fewer permissions.
                 batch.markAsRevocation();

@@ -2,8 +2,10 @@
 package io.meridian.control.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.proto.DatabaseRecord;
@@ -18,6 +20,7 @@ import io.meridian.server.testing.ManagementClient.Answer;
 import io.meridian.server.testing.Operator;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -196,6 +199,49 @@ final class RevocationIT {
             cluster.start("eu-1");
             assertThat(settled(changes.getLast()).status()).isIn(200, 404);
         }
+    }
+
+    @Test
+    void aTeamAMemberAKeyAndAnAdoptionAreAcknowledgedOnlyOnceTheySurviveAFailover() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 1, 0, "")
+                .with("timeouts: {request: 2s}")
+                .with(Tenants.TOKEN_KEY + "\n  accounts: {alice: {key: alice-key}, bob: {key: bob-key}}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+            ManagedDatabases databases = new Tenants(cluster).on("ap-1");
+            String unsafe = "not yet safe from the loss of region ap";
+            Supplier<Answer> newTeam = () -> alice.post("/v2/team", "{'team_name':'blue'}");
+            settled(() -> alice.post("/v2/api-key", "{'name':'first'}")).ok();
+            cluster.kill("eu-1");
+
+            newTeam.get().fails(504, unsafe);
+            String team = fieldOfUnknown(newTeam.get(), "team_id");
+            Supplier<Answer> newMember = () -> alice.post(
+                    "/v2/teams/member", "{'team_id':'" + team + "','member_email':'bob','member_role':'dev'}");
+            newMember.get().fails(504, unsafe);
+            String key = fieldOfUnknown(alice.post("/v2/api-key", "{'name':'ci'}"), "api_key");
+            alice.as("alice", key).get("/v2/teams").ok();
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> databases.adopt("default", "alice", false)).hasMessageContaining(unsafe);
+            }
+
+            cluster.start("eu-1");
+            settled(newTeam).fails(409, "already owns a team");
+            settled(newMember).ok();
+            String adopted = databases.adopt("default", "alice", false).getUuid();
+            cluster.kill("ap-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            ManagementClient inEu = alice.at(cluster.consoleUrl("eu-1")).as("alice", key);
+            assertThat(settled(() -> inEu.get("/v2/teams/" + team)).ok()).hasSize(2);
+            settled(() -> inEu.get("/v2/redis/database/" + adopted)).ok();
+        }
+    }
+
+    private static String fieldOfUnknown(Answer answer, String field) throws IOException {
+        assertThat(answer.status()).isEqualTo(504);
+        return new ObjectMapper().readTree(answer.body()).required(field).asText();
     }
 
     private static Tenant createForAlice(Tenants tenants, String label) {
