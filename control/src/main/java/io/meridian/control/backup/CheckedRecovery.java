@@ -273,7 +273,7 @@ final class CheckedRecovery {
     Map<Integer, List<String>> contested(String group, Recovery.Recovered recovered) throws IOException {
         Map<Integer, List<String>> contested = new TreeMap<>();
         for (Map.Entry<Integer, Layout> served :
-                layoutsServedBy(newNameOf(group), recovered.state()).entrySet()) {
+                layoutsServedBy(group, recovered.state()).entrySet()) {
             for (String other : allGroups) {
                 if (!other.equals(group) && movesOf(other).mayHaveLater(served.getKey(), served.getValue())) {
                     contested
@@ -285,15 +285,25 @@ final class CheckedRecovery {
         return contested;
     }
 
-    /** By database, after unfinished moves are rolled back. */
-    private Map<Integer, Layout> layoutsServedBy(GroupId own, GroupState state) {
+    /**
+     * By database, after unfinished moves are rolled back. Includes those that were created in the group after this
+     * state, because their records would open them there again, empty.
+     */
+    private Map<Integer, Layout> layoutsServedBy(String group, GroupState state) throws IOException {
+        GroupId own = newNameOf(group);
+        Set<Integer> created = new TreeSet<>();
+        for (String other : allGroups) {
+            if (!other.equals(group)) {
+                created.addAll(movesOf(other).createdIn(group));
+            }
+        }
         ManagedContents managed = ManagedContents.of(state);
         Map<Integer, Layout> layouts = new TreeMap<>();
         Stream.concat(
                         config.databases().all().stream()
                                 .filter(database -> database.placement().group().equals(own))
                                 .map(Database::id),
-                        managed.records().keySet().stream())
+                        Stream.concat(managed.records().keySet().stream(), created.stream()))
                 .filter(id -> !managed.dropped().get(id))
                 .forEach(id -> layouts.put(id, Layout.first(own.toString())));
         state.ownerships().forEach((id, ownership) -> layouts.put(id, ownership.layout()));

@@ -4,6 +4,7 @@ package io.meridian.control.backup;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.ItemReader;
@@ -16,6 +17,7 @@ import io.meridian.store.backup.Recovery;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -24,6 +26,7 @@ import java.util.Map;
  */
 final class KnownMoves {
     private final Map<Integer, Long> generations = new HashMap<>();
+    private final Map<Integer, String> firstGroups = new HashMap<>();
     private final BitSet dropped = new BitSet();
     private final ItemReader items = new ItemReader();
 
@@ -41,9 +44,19 @@ final class KnownMoves {
         return dropped.get(database) || generations.getOrDefault(database, 0L) > layout.generation();
     }
 
+    /** The created databases that started in another group, as far as this one shows that. */
+    List<Integer> createdIn(String group) {
+        return firstGroups.entrySet().stream()
+                .filter(first -> DatabaseIds.isCreated(first.getKey()) && first.getValue().equals(group))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     private void addHeader(GroupState state) {
         state.ownerships().forEach((database, ownership) -> add(database, ownership.layout()));
-        dropped.or(ManagedContents.of(state).dropped());
+        ManagedContents managed = ManagedContents.of(state);
+        dropped.or(managed.dropped());
+        managed.records().forEach((database, record) -> firstGroups.put(database, record.getFirstGroup()));
     }
 
     private void addEntry(Bytes entry) {
@@ -67,5 +80,9 @@ final class KnownMoves {
 
     private void add(int database, Layout layout) {
         generations.merge(database, layout.generation(), Math::max);
+        // The target of a database's first move begins by adopting its initial layout.
+        if (layout.generation() == 0) {
+            firstGroups.put(database, layout.main());
+        }
     }
 }

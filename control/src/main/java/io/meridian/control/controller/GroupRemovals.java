@@ -142,6 +142,9 @@ public final class GroupRemovals {
         return router.views().stream()
                 .filter(view -> view.group().equals(group.id().toString()))
                 .flatMap(view -> view.ownerships().entrySet().stream())
+                // A restore also contests databases that may turn out not to exist.
+                .filter(own -> !own.getValue().isContested()
+                        || router.catalog().find(own.getKey()).isPresent())
                 .anyMatch(own -> own.getValue().stage() != KeyOwnership.Stage.SETTLED
                         && !router.catalog().isDeleted(own.getKey()));
     }

@@ -18,9 +18,11 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -229,6 +231,93 @@ final class ManagedRestoreIT {
             StringWriter refusal = new StringWriter();
             assertThat(CommandLines.run(move, refusal)).isEqualTo(69);
             assertThat(refusal.toString()).contains("the restored group us/1, which has yet to start");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aFirstGroupFromBeforeTheCreationDoesNotServeADatabaseThatHasMovedOn() throws Exception {
+        ClusterPlan plan = planOf(List.of("us", "eu", "ap"), 1);
+        Path ofFirstGroup = folder.resolve("saved/test/eu/0");
+        List<Path> early;
+        Tenant moved;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            backUp(cluster);
+            early = filesIn(ofFirstGroup);
+            moved = new Placements(cluster, "eu-1").create("moved", "eu", "ap", "us");
+            assertThat(moved.record().getFirstGroup()).isEqualTo("eu/0");
+            assertThat(run(cluster, "eu-1", moved, "SET k v")).isEqualTo("OK");
+            String move = "admin move-database %s --to us/0 --pause-ms 20000 --admin %s --admin-token root-key"
+                    .formatted(moved.name(), cluster.adminUrl("eu-1"));
+            Program.Result result = CommandLines.run(List.of(move.split(" ")));
+            assertThat(result.status()).as(result.output()).isZero();
+        }
+        for (Path file : filesIn(ofFirstGroup)) {
+            if (!early.contains(file)) {
+                Files.delete(file);
+            }
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
+            for (String node : plan.nodes()) {
+                restore(cluster, node);
+            }
+            cluster.start("ap-1");
+            cluster.start("eu-1");
+            Await.until("eu-1 has started", () -> cluster.isServing("eu-1"));
+            new Tenants(cluster).awaitServed("eu-1", moved);
+
+            assertThat(run(cluster, "eu-1", moved, "GET k")).startsWith("-TRYAGAIN the database was restored");
+
+            cluster.start("us-1");
+            Await.until(
+                    "its owner serves it",
+                    () -> run(cluster, "eu-1", moved, "GET k").equals("v"));
+            assertThat(folder.resolve("new/eu-1/store/lost")).doesNotExist();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aDatabaseThatWasCreatedAndMovedAfterTheRestorePointDoesNotKeepItsFirstGroup() throws Exception {
+        ClusterPlan plan = planOf(List.of("us", "eu"), 1).with("placement: {empty-group-timeout: 5s}");
+        Tenant early;
+        Instant point;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            Placements placements = new Placements(cluster, "us-1");
+            early = placements.create("early", "us");
+            assertThat(run(cluster, "us-1", early, "SET k v")).isEqualTo("OK");
+            backUp(cluster);
+            point = Instant.now().plusSeconds(1);
+            Await.until("the point has passed", () -> Instant.now().isAfter(point.plusSeconds(1)));
+            Tenant late = placements.create("late", "us");
+            assertThat(late.record().getFirstGroup()).isEqualTo(early.record().getFirstGroup());
+            placements.change(late, placement -> placement.setDedicated(true));
+            assertThat(placements.awaitPlaced(late).isDedicated()).isTrue();
+            backUp(cluster);
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
+            for (String node : plan.nodes()) {
+                Program.Result restored = admin(cluster, node, "restore", "--time", point.toString());
+                assertThat(restored.status()).as(restored.output()).isZero();
+                cluster.start(node);
+            }
+            awaitReady(cluster, "us-1");
+            Await.until(
+                    "the early database is served",
+                    () -> run(cluster, "us-1", early, "GET k").equals("v"));
+            backUp(cluster);
+
+            new Tenants(cluster).on("us-1").delete(early.uuid());
+
+            new Placements(cluster, "us-1").awaitRemoved(early.record().getFirstGroup());
+        }
+    }
+
+    private static List<Path> filesIn(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(Files::isRegularFile).toList();
         }
     }
 
