@@ -242,7 +242,9 @@ public final class Routing {
 
     private void adopt(RoutedLayout now) {
         layout = now;
-        plain = now.isSplit() || now.isHeld() || mayHaveMissedMove(now, now.main()) ? null : now;
+        // Until a group's state is known, a restore cannot be ruled out, so each command must check again.
+        boolean isUnknown = !now.main().view().hasState() && !now.isKnownLocally(now.main());
+        plain = now.isSplit() || now.isHeld() || isUnknown || mayHaveMissedMove(now, now.main()) ? null : now;
         if (!now.isSplit()) {
             use(now.main());
         }

@@ -38,4 +38,22 @@ class RestoredLayoutTest extends RemoteLeaderFixture {
 
         assertThat(replies).hasSize(2).allMatch(reply -> reply.contains("TRYAGAIN"));
     }
+
+    @Test
+    void aClientThatCameBeforeSuchAGroupHadLoadedIsRefusedOnceItHas() {
+        replica.serve(false);
+        replica.incarnation(0);
+        Layout.Fence arrival = new Layout.Fence("us/0", EngineReplica.INCARNATION + 1, 7, 0);
+        router.layouts().switchTo(0, new Layout(2, "us/0", List.of(), List.of(arrival)), 0);
+        send("SET k v");
+        time.settle();
+
+        replica.incarnation(EngineReplica.INCARNATION);
+        replica.serve(true);
+        replies.clear();
+        send("GET k");
+        time.settle();
+
+        assertThat(replies).singleElement().asString().contains("TRYAGAIN");
+    }
 }
