@@ -47,7 +47,8 @@ final class KnownMoves {
     /** The created databases that started in another group, as far as this one shows that. */
     List<Integer> createdIn(String group) {
         return firstGroups.entrySet().stream()
-                .filter(first -> DatabaseIds.isCreated(first.getKey()) && first.getValue().equals(group))
+                .filter(first -> DatabaseIds.isCreated(first.getKey())
+                        && first.getValue().equals(group))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -223,7 +223,8 @@ final class RevocationIT {
             String key = fieldOfUnknown(alice.post("/v2/api-key", "{'name':'ci'}"), "api_key");
             alice.as("alice", key).get("/v2/teams").ok();
             for (int attempt = 0; attempt < 2; attempt++) {
-                assertThatThrownBy(() -> databases.adopt("default", "alice", false)).hasMessageContaining(unsafe);
+                assertThatThrownBy(() -> databases.adopt("default", "alice", false))
+                        .hasMessageContaining(unsafe);
             }
 
             cluster.start("eu-1");
