@@ -39,11 +39,36 @@ public final class FailoverSafety {
 
     private final InternalReader reader;
     private final Layout.Fence entry;
+    private final List<FailoverSafety> switches;
     private final Set<String> holders = ConcurrentHashMap.newKeySet();
 
     public FailoverSafety(InternalReader reader, Layout.Fence entry) {
+        this(reader, entry, List.of());
+    }
+
+    private FailoverSafety(InternalReader reader, Layout.Fence entry, List<FailoverSafety> switches) {
         this.reader = reader;
         this.entry = entry;
+        this.switches = switches;
+    }
+
+    /**
+     * The safety of a database's entry. A group in a single region cannot be failed over, but a group that the database
+     * has left can, and would serve its old copy again if it lacked the switch.
+     */
+    public static FailoverSafety of(InternalReader reader, Layout.Fence entry, Layout layout) {
+        Topology topology = reader.topology();
+        boolean isInOneRegion = topology.findGroup(GroupId.parse(entry.group())).stream()
+                        .flatMap(group -> group.nodes().stream())
+                        .map(node -> topology.regionOf(node.name()))
+                        .distinct()
+                        .count()
+                == 1;
+        List<FailoverSafety> switches = layout.fences().stream()
+                .filter(fence -> isInOneRegion && !fence.group().equals(entry.group()))
+                .map(fence -> new FailoverSafety(reader, fence))
+                .toList();
+        return new FailoverSafety(reader, entry, switches);
     }
 
     /** Why the entry may still be lost, as a message for its client; empty if it is known to be safe. */
@@ -56,7 +81,12 @@ public final class FailoverSafety {
         return fatalLoss(topology, group.get(), holders)
                 .map(region -> "the change is in effect, but not yet safe from the loss of region " + region
                         + ", because too few replicas of group " + entry.group()
-                        + " in other regions have it: repeat the request to confirm it");
+                        + " in other regions have it: repeat the request to confirm it")
+                .or(() -> undecidedSwitch().flatMap(FailoverSafety::risk));
+    }
+
+    private Optional<FailoverSafety> undecidedSwitch() {
+        return switches.stream().filter(fence -> !fence.isDecided()).findFirst();
     }
 
     /** Whether further answers cannot change the {@link #risk}. */
@@ -74,7 +104,8 @@ public final class FailoverSafety {
      * answered or are known to be down. A silent node may delay that beyond the timeout.
      */
     public CompletableFuture<?> ask(Duration timeout) {
-        return ask(timeout, this::isDecided);
+        FailoverSafety next = undecidedSwitch().orElse(this);
+        return next.ask(timeout, next::isDecided);
     }
 
     /** Like {@link #ask}, but waits for all of them even if the entry is safe. */

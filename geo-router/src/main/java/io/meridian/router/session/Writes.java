@@ -125,6 +125,7 @@ public final class Writes implements BatchClient {
     ReplySink confirming(ReplySink sink, BiFunction<Reply, Reply.Failure, Reply> unconfirmed) {
         GroupRoute route = routing.current();
         long epoch = route.epoch();
+        Layout layout = routing.layout().layout();
         return reply -> {
             if (reply instanceof Reply.Failure || reply.equals(Reply.NIL_ARRAY)) {
                 sink.reply(reply);
@@ -134,7 +135,7 @@ public final class Writes implements BatchClient {
             long waitMillis = waits.effectiveTimeoutMillis(
                     Math.min(FailoverSafety.WAIT_MAX.toMillis(), context.requestTimeoutMillis()));
             order.deferred();
-            new RevocationWait(loop, waits, new FailoverSafety(reader, entry), unsafe -> {
+            new RevocationWait(loop, waits, FailoverSafety.of(reader, entry, layout), unsafe -> {
                         order.deferredEnded();
                         sink.reply(unsafe.map(error -> unconfirmed.apply(reply, error))
                                 .orElse(reply));

@@ -122,6 +122,23 @@ final class ForgottenGroupsIT {
     }
 
     @Test
+    void aRevocationAfterAMoveIntoOneRegionIsUnsafeUntilTheOldCopyHasTheSwitch() throws Exception {
+        startCluster(1);
+        Tenant shop = inAp.create("shop", "ap", "eu");
+        await("ap-1", shop, "ACL SETUSER eve on", "OK");
+        stopEu();
+        inAp.setReadRegions(shop);
+        var _ = inAp.awaitPlaced(shop);
+
+        try (Client owner = tenants.client("ap-1", shop)) {
+            assertThat(owner.run("ACL DELUSER eve")).contains("not yet safe from the loss of region ap");
+        }
+
+        start("eu");
+        await("ap-1", shop, "ACL DELUSER eve", "0");
+    }
+
+    @Test
     void groupsThatOnlyTheLostRegionKnewAreAdopted() throws Exception {
         startCluster(1);
         assertThatGroupsAreAdopted();
