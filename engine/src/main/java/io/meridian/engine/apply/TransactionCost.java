@@ -138,8 +138,8 @@ record TransactionCost(long units, long bytes) {
                 case UNION -> store(targets, all);
                 case OVERLAY -> store(targets, inputs.stream().max(Size.ORDER).orElse(Size.EMPTY), all.units);
                 case INTERSECTION ->
-                    store(targets, inputs.stream().min(Size.ORDER).orElse(Size.EMPTY));
-                case DIFFERENCE -> store(targets, inputs.isEmpty() ? Size.EMPTY : inputs.getFirst());
+                    probe(targets, inputs.stream().min(Size.ORDER).orElse(Size.EMPTY), inputs);
+                case DIFFERENCE -> probe(targets, inputs.isEmpty() ? Size.EMPTY : inputs.getFirst(), inputs);
                 case RANGE -> store(targets, new Size(all.units, 0));
                 case BYTE_OFFSET -> pad(sources.getFirst(), offsetOf(write.args()));
                 case BIT_OFFSET -> pad(sources.getFirst(), offsetOf(write.args()) / Byte.SIZE);
@@ -160,6 +160,16 @@ record TransactionCost(long units, long bytes) {
                 names(spec, write, _ -> true)
                         .forEach(name -> sizes.put(name, sizeOf(name).plus(own)));
             }
+        }
+
+        /** Each element of one source is looked up in the others, unless visiting those is cheaper. */
+        private void probe(List<Name> targets, Size scanned, List<Size> inputs) {
+            store(
+                    targets,
+                    scanned,
+                    inputs.stream()
+                            .mapToLong(input -> Math.min(input.units, scanned.units))
+                            .sum());
         }
 
         private void pad(Name name, long offset) {

@@ -106,6 +106,11 @@ final class TransactionRunTest {
     }
 
     @Test
+    void lookupsInEverySourceCountToo() {
+        assertRefused(transferAround(Collections.nCopies(100, "ZINTERSTORE made 10" + " zset".repeat(10))));
+    }
+
+    @Test
     void keysThatTheTransactionFillsOrRenamesCountToo() {
         for (String first : List.of("RENAME list other", "COPY list other", "RPUSH other " + "x".repeat(LARGE_BYTES))) {
             List<String> lines = new ArrayList<>(List.of(first));

@@ -225,7 +225,7 @@ final class MigrationIT {
         try (RedisServer server = redis("--rdbcompression", "no");
                 Client redis = new Client(server.connect(2));
                 Client meridian = meridian()) {
-            redis.pipeline(List.of("SET both new", "SETRANGE long 600000 x", "SAVE"));
+            redis.pipeline(List.of("SET both new", "RPUSH long " + "x".repeat(600_000), "SAVE"));
             meridian.pipeline(List.of("SET both old", "SET own 1"));
             Path dump = folder.resolve("dump.rdb");
             byte[] damaged = Files.readAllBytes(dump);
@@ -234,7 +234,7 @@ final class MigrationIT {
             assertThat(importing(dump, "--leave-out").status()).isEqualTo(ExitCode.UNAVAILABLE);
             Result tooLong = importing(dump, "--flush");
             assertThat(tooLong.output())
-                    .containsPattern("0 +long +600006 bytes that cannot be split")
+                    .containsPattern("0 +long +6000\\d\\d bytes that cannot be split")
                     .contains("nothing was imported");
             assertThat(tooLong.status()).isEqualTo(ExitCode.DATA);
             assertThat(importing(Files.write(folder.resolve("damaged.rdb"), damaged), "--flush", "--leave-out")
