@@ -19,6 +19,7 @@ public final class MinIndexes {
 
     private final Supplier<List<GroupRoute>> routes;
     private final Supplier<Topology> topology;
+    private final Supplier<List<Layout.Fence>> fences;
     private final SessionTokens tokens;
     // The ordinals of the routes that the session has used, usually one. The node may have had thousands, because
     // groups come and go. The next three arrays have the same order.
@@ -40,8 +41,16 @@ public final class MinIndexes {
     // The indexes without those that claims have raised; null while there is no claim.
     private @Nullable MinIndexes proven;
 
-    /** @param routes supplies the current routes */
-    MinIndexes(Supplier<List<GroupRoute>> routes, Supplier<Topology> topology, SessionTokens tokens) {
+    /**
+     * @param routes supplies the current routes
+     * @param fences supplies those of the session's layout
+     */
+    MinIndexes(
+            Supplier<List<GroupRoute>> routes,
+            Supplier<Topology> topology,
+            Supplier<List<Layout.Fence>> fences,
+            SessionTokens tokens) {
+        this.fences = fences;
         this.routes = routes;
         this.topology = topology;
         this.tokens = tokens;
@@ -159,7 +168,7 @@ public final class MinIndexes {
      */
     void claim(SessionToken token) {
         if (proven == null) {
-            MinIndexes before = new MinIndexes(routes, topology, tokens);
+            MinIndexes before = new MinIndexes(routes, topology, fences, tokens);
             before.copyFrom(this);
             proven = before;
         }
@@ -266,6 +275,13 @@ public final class MinIndexes {
                 SessionToken.Seen own =
                         new SessionToken.Seen(route.name(), incarnation(route), index(route), route.epoch());
                 seen.add(ahead.seen().isEmpty() ? own : aheadIn(route).orElse(own));
+            }
+        }
+        // A group that was failed over and then removed may still be serving the database in its old region.
+        for (Layout.Fence fence : fences.get()) {
+            if (fence.epoch() > 0
+                    && routes.get().stream().noneMatch(route -> route.name().equals(fence.group()))) {
+                seen.add(new SessionToken.Seen(fence.group(), fence.incarnation(), fence.index(), fence.epoch()));
             }
         }
         return new SessionToken(seen);

@@ -22,7 +22,8 @@ class MinIndexesTest {
     private final GroupRoute route =
             new GroupRoute(0, Topologies.of("us us-1").groups().getFirst(), replica, "us-1");
     private Topology topology = Topologies.of("us us-1");
-    private final MinIndexes minIndexes = new MinIndexes(() -> List.of(route), () -> topology, SingleNode.tokens());
+    private final MinIndexes minIndexes =
+            new MinIndexes(() -> List.of(route), () -> topology, List::of, SingleNode.tokens());
 
     @AfterEach
     void close() {
@@ -56,7 +57,8 @@ class MinIndexesTest {
         try (EngineReplica other = new EngineReplica("eu/0", "eu-1")) {
             GroupRoute second =
                     new GroupRoute(1, Topologies.of("eu eu-1").groups().getFirst(), other, "eu-1");
-            MinIndexes split = new MinIndexes(() -> List.of(route, second), () -> topology, SingleNode.tokens());
+            MinIndexes split =
+                    new MinIndexes(() -> List.of(route, second), () -> topology, List::of, SingleNode.tokens());
             split.claim(afterFailover(7));
             split.recordLocalRead(second, other.incarnation(), 900);
 

@@ -12,6 +12,7 @@ import io.meridian.server.testing.Operator;
 import io.meridian.server.testing.Rest;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,31 @@ final class MissedFailoverIT {
             try (Rest home = Rest.open(cluster.restUrl("eu-1"), TOKEN)) {
                 assertThat(home.sendAfter(older, GET).body()).contains("after");
                 assertThat(home.sendAfter(newer, GET).body()).contains("after");
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aTokenNamesTheFailoverAfterItsGroupIsRemoved() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 0, ""), folder);
+                Operator operator = new Operator(cluster);
+                Client old = cluster.client("us-1")) {
+            assertThat(old.pipeline(List.of("SET k before", "WAITAOF 1 1 30000")))
+                    .endsWith("[1, 1]");
+            cluster.cut("us", "eu");
+            operator.runUntilDone("eu-1", "fail-over?from=us&to=eu&run=1&accept-loss");
+            operator.runUntilDone("eu-1", "remove-region?name=us&run=2");
+            operator.runUntilDone("eu-1", "move-database?pause-ms=20000&name=default&to=eu/0&run=3");
+            Await.until(
+                    "the group is removed",
+                    () -> operator.post("eu-1", "remove-group?group=us/0").statusCode() == 200);
+
+            try (Client moved = cluster.client("eu-1")) {
+                assertThat(moved.run("SET k after")).isEqualTo("OK");
+                String token = moved.run("MERIDIAN TOKEN");
+                assertThat(moved.run("MERIDIAN SYNC " + token + " 5000")).isEqualTo("OK");
+                assertThat(old.run("MERIDIAN SYNC " + token + " 100")).startsWith("-" + MISSED);
             }
         }
     }
