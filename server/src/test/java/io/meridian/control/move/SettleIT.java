@@ -108,7 +108,7 @@ final class SettleIT {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
             Serving node = nodeWithoutMover(cluster);
             InternalProposer proposer = node.router().newProposer();
-            long incarnation = node.store().replica("us/1").orElseThrow().incarnation();
+            long incarnation = adopted(proposer, "us/1").entry().incarnation();
             GroupSteps sourceSteps = adopted(proposer, "us/0");
             sourceSteps.propose(Step.LEAVE, TO.with(new Layout.Fence("us/1", incarnation, 9, 7)));
 
