@@ -50,6 +50,7 @@ export function BackupTable({ backups, onAction, isRestoring }: BackupTableProps
                 </div>
                 <div className="muted small">{formatDateTime(backup.creation_time * 1000)}</div>
                 {backup.error && <div className="field-error wrap">{messageOf(backup.error)}</div>}
+                {backup.warning && <div className="field-error wrap">{messageOf(backup.warning)}</div>}
               </th>
               <td className="wide-only">{state}</td>
               <td className="number wide-only">{isComplete && formatCount(backup.keys)}</td>

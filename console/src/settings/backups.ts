@@ -14,6 +14,8 @@ export interface Backup {
   keys: number;
   daily_backup: "true" | "false";
   error?: string;
+  /** The records that it lacks. */
+  warning?: string;
 }
 
 export interface Restore {

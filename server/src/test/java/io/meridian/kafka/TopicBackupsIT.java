@@ -16,6 +16,8 @@ import io.meridian.store.log.Folders;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -229,7 +231,7 @@ final class TopicBackupsIT {
             createTopic(KafkaClients.of(cluster, NODE));
             expected = produce(KafkaClients.of(cluster, NODE), "saved", 4).subList(3, 4);
             for (String node : plan.nodes()) {
-                damageFirstSegment(cluster, node);
+                damageFirstSegment(cluster, node, 0, 0);
             }
 
             cluster.stop("us-3");
@@ -264,8 +266,67 @@ final class TopicBackupsIT {
         }
     }
 
+    @Test
+    void aDatabasesBackupLeavesOutLostRecordsAndSaysSo() throws Exception {
+        ClusterPlan plan = plan(ClusterPlan.oneRegion(1));
+        String lost = "offsets 1 to 1 of clicks-0";
+        Tenant copy;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            backUpGroups(cluster);
+            Tenant shop = new Tenants(cluster).create(NODE, "shop");
+            copy = new Tenants(cluster).create(NODE, "copy");
+            createTopic(clientsOf(cluster, NODE, shop));
+            try (KafkaProducer<String, String> producer =
+                    clientsOf(cluster, NODE, shop).producer()) {
+                // Small batches, so that one log entry loads those on both sides of the lost one.
+                for (String value : List.of("before", PADDING.repeat(3) + ".", "after")) {
+                    producer.send(new ProducerRecord<>(CLICKS.topic(), value)).get();
+                }
+            }
+            damageFirstSegment(cluster, NODE, shop.id(), 2_000);
+
+            String backup = backUp(cluster, shop);
+
+            ManagementClient root = ManagementClient.of(cluster, NODE, "root");
+            assertThat(root.get("/v2/redis/list-backup/" + shop.uuid())
+                            .json()
+                            .at("/0/warning")
+                            .asText())
+                    .contains(lost);
+            assertThat(restore(cluster, copy, backup).headers().firstValue("Meridian-Warning"))
+                    .hasValueSatisfying(warning -> assertThat(warning).contains(lost));
+            cluster.stop(NODE);
+            cluster.start(NODE);
+            new Tenants(cluster).awaitServed(NODE, copy);
+            lacksOnlyTheSecondRecord(clientsOf(cluster, NODE, copy));
+            awaitArchive(cluster, "us/0", "offsets 1 to 1 of database " + copy.id());
+        }
+
+        // The group's archive has the restore, and so the same hole.
+        try (LocalCluster cluster = restore(plan, List.of("restore"), "offsets 1 to 1 of database " + copy.id())) {
+            new Tenants(cluster).awaitServed(NODE, copy);
+            lacksOnlyTheSecondRecord(clientsOf(cluster, NODE, copy));
+        }
+    }
+
+    private static void lacksOnlyTheSecondRecord(KafkaClients clients) {
+        try (KafkaConsumer<String, String> consumer = clients.consumer()) {
+            consumer.assign(List.of(CLICKS));
+            consumer.seek(CLICKS, 0);
+            List<String> read = new ArrayList<>();
+            assertThatThrownBy(() -> Await.until("the consumer fails", () -> {
+                        consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
+                        return false;
+                    }))
+                    .hasMessageContaining("corrupt message");
+            assertThat(read).containsExactly("before");
+            consumer.seek(CLICKS, 2);
+            assertThat(readToEnd(consumer)).containsExactly("after");
+        }
+    }
+
     /** Damages the only full segment. The snapshot keeps a restart from writing it again from the log. */
-    private void damageFirstSegment(LocalCluster cluster, String node) throws IOException {
+    private void damageFirstSegment(LocalCluster cluster, String node, int database, long position) throws IOException {
         Replica replica = cluster.replica(node, "us");
         long index = cluster.replica(cluster.awaitLeader("us"), "us").appliedIndex();
         Await.until(node + " has all records", () -> replica.appliedIndex() >= index);
@@ -275,11 +336,13 @@ final class TopicBackupsIT {
             return isSaved.join();
         });
         try (Stream<Path> files = Files.walk(folder.resolve("old").resolve(node))) {
-            Path full = files.filter(file -> file.getFileName().toString().startsWith("db-0-"))
+            Path full = files.filter(file -> file.getFileName().toString().startsWith("db-" + database + "-"))
                     .filter(file -> file.toFile().length() > 3L * PADDING.length())
                     .findFirst()
                     .orElseThrow();
-            Files.write(full, new byte[1_000], StandardOpenOption.WRITE);
+            try (FileChannel file = FileChannel.open(full, StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.allocate(1_000), position);
+            }
         }
     }
 
@@ -477,6 +540,10 @@ final class TopicBackupsIT {
     }
 
     private void awaitArchive(LocalCluster cluster, String group) throws IOException {
+        awaitArchive(cluster, group, "status 0");
+    }
+
+    private void awaitArchive(LocalCluster cluster, String group, String outputOfCheck) throws IOException {
         long index = cluster.plan().nodes().stream()
                 .mapToLong(node ->
                         cluster.node(node).store().replica(group).orElseThrow().appliedIndex())
@@ -486,7 +553,7 @@ final class TopicBackupsIT {
         Await.until(
                 "the archive of " + group + " reaches index " + index,
                 () -> run("check-backup", "--config", config.toString(), "--group", group, "--index", "" + index)
-                        .endsWith("status 0"));
+                        .contains(outputOfCheck));
     }
 
     private static void backUpGroups(LocalCluster cluster) {

@@ -8,7 +8,8 @@ import io.meridian.engine.ordered.Table;
 /**
  * A file of consecutive record batches of one partition. It only grows, and is identical on all replicas.
  *
- * @param id names the file within its database; random, so that a failover or a restore does not reuse it
+ * @param id names the file within its database; random, so that a failover or a restore does not reuse it. Negative
+ *     only if it was {@linkplain #isRestoredWithHoles restored with holes}
  * @param baseOffset no record has a lower offset
  * @param endOffset all records have lower offsets
  * @param length the file's valid bytes, which end with a complete batch
@@ -32,6 +33,19 @@ public record Segment(
 
     public static Segment empty(long id, long baseOffset, long nowMillis) {
         return new Segment(id, baseOffset, baseOffset, 0, 0, BatchHeader.NO_TIMESTAMP, nowMillis, false);
+    }
+
+    /**
+     * Whether a segment comes from a database's backup that lacked some of its batches. The log then lacks them too, so
+     * a recovery from the log must not wait for them.
+     */
+    public static boolean isRestoredWithHoles(long id) {
+        return id < 0;
+    }
+
+    /** The id of a restored segment, made of random bits. */
+    public static long restoredId(long random, boolean hasHoles) {
+        return (random >>> 1) | (hasHoles ? Long.MIN_VALUE : 0);
     }
 
     /** The hash of a file after one more batch. That of an empty file is 0. */

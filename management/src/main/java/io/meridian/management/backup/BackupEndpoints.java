@@ -66,7 +66,10 @@ public final class BackupEndpoints {
             @Doc("The SHA-256 of each of its files, one per group.")
             List<String> checksums,
 
-            @Doc("Why it has failed.") @Nullable String error) {}
+            @Doc("Why it has failed.") @Nullable String error,
+
+            @Doc("The records that it lacks, because no node had them.") @Nullable
+            String warning) {}
 
     record Restore(
             String backupId,
@@ -82,7 +85,10 @@ public final class BackupEndpoints {
             long discardedMessages,
 
             @Doc("How many topics the database had when the restore replaced them.")
-            int replacedTopics) {}
+            int replacedTopics,
+
+            @Doc("The records that its backup lacks.") @Nullable
+            String warning) {}
 
     public BackupEndpoints(DatabaseLookup lookup, ManagedDatabases databases, DatabaseBackups backups) {
         this.lookup = lookup;
@@ -163,7 +169,18 @@ public final class BackupEndpoints {
                 parts.stream()
                         .map(part -> HexFormat.of().formatHex(part.getSha256().toByteArray()))
                         .toList(),
-                backup.getError().isEmpty() ? null : backup.getError());
+                backup.getError().isEmpty() ? null : backup.getError(),
+                warningOf(backup));
+    }
+
+    private static @Nullable String warningOf(BackupRecord backup) {
+        return backup.getWarning().isEmpty() ? null : backup.getWarning();
+    }
+
+    private static void warn(ApiCall call, @Nullable BackupRecord backup) {
+        if (backup != null && !backup.getWarning().isEmpty()) {
+            call.responseHeader("Meridian-Warning", backup.getWarning());
+        }
     }
 
     private static String wordOf(Enum<?> state) {
@@ -187,6 +204,7 @@ public final class BackupEndpoints {
         }
         call.responseHeader("Meridian-Backup-Id", id);
         call.responseHeader("Meridian-State", wordOf(backup == null ? BackupRecord.State.PENDING : backup.getState()));
+        warn(call, backup);
     }
 
     private void restore(ApiCall call, RestoreBackup body) {
@@ -205,6 +223,7 @@ public final class BackupEndpoints {
             throw ApiErrors.conflict("the restore has failed, and changed nothing: " + restore.getError());
         }
         call.responseHeader("Meridian-State", wordOf(restore.getState()));
+        warn(call, restore.getBackup());
         if (restore.getDiscardedMessages() != 0) {
             call.responseHeader("Meridian-Discarded-Messages", Long.toString(restore.getDiscardedMessages()));
         }
@@ -222,7 +241,8 @@ public final class BackupEndpoints {
                 wordOf(restore.getState()),
                 restore.getError().isEmpty() ? null : restore.getError(),
                 restore.getState() == RestoreRecord.State.FAILED ? 0 : restore.getDiscardedMessages(),
-                restore.getState() == RestoreRecord.State.FAILED ? 0 : restore.getReplacedTopics());
+                restore.getState() == RestoreRecord.State.FAILED ? 0 : restore.getReplacedTopics(),
+                warningOf(restore.getBackup()));
     }
 
     private void delete(ApiCall call) {

@@ -125,7 +125,8 @@ public final class RecoveredSegments implements Closeable {
     }
 
     private boolean isLeftOut(SegmentName name) {
-        return sources.stream().anyMatch(source -> source.leftOut.contains(name));
+        return Segment.isRestoredWithHoles(name.id())
+                || sources.stream().anyMatch(source -> source.leftOut.contains(name));
     }
 
     /** The databases of which some records are not available, although they are not {@linkplain #lost lost}. */
@@ -164,7 +165,7 @@ public final class RecoveredSegments implements Closeable {
             for (RecoveredSegments source : sources) {
                 StoredSegment start = source.stored.get(name);
                 if (start != null) {
-                    source.shared.read(start, _ -> {});
+                    source.shared.read(start, _ -> {}, (_, _) -> {});
                 }
             }
         });

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -101,10 +102,13 @@ public final class SharedSegments {
     }
 
     /**
-     * Passes on a segment's batches, skipping its holes, and throws {@link UnusableException} unless all are intact.
-     * The hash is compared only at the end of each upload.
+     * Passes on a segment's batches and holes, and throws {@link UnusableException} unless all batches are intact. The
+     * hash is compared only at the end of each upload.
+     *
+     * @param holes receives the segment before and after each hole
      */
-    public void read(StoredSegment stored, Consumer<Bytes> batches) throws IOException {
+    public void read(StoredSegment stored, Consumer<Bytes> batches, BiConsumer<Segment, Segment> holes)
+            throws IOException {
         List<Piece> pieces = stored.pieces();
         InputStream in = new PartsStream(pieces.size(), number -> get(pieces.get(number)));
         Segment seen = stored.before(0);
@@ -116,7 +120,9 @@ public final class SharedSegments {
                     batches.accept(batch);
                     seen = seen.with(BatchHeader.of(batch));
                 }
-                if (!upload.isHole() && seen.hash() != end.hash()) {
+                if (upload.isHole()) {
+                    holes.accept(seen, end);
+                } else if (seen.hash() != end.hash()) {
                     throw new CorruptBytesException("its batches do not match their hash");
                 }
                 seen = end;

@@ -63,6 +63,10 @@ public record StoredSegment(int database, List<Upload> uploads) {
         return segment().length() == other.length() && segment().hash() == other.hash();
     }
 
+    public boolean hasHoles() {
+        return uploads.stream().anyMatch(Upload::isHole);
+    }
+
     /** The segment before one of the uploads. */
     Segment before(int upload) {
         Segment last = segment();

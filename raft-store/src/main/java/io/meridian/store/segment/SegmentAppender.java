@@ -89,9 +89,22 @@ public final class SegmentAppender {
         for (Map.Entry<SegmentName, List<SegmentAppend>> entry : byFile.entrySet()) {
             SegmentFile file = files.acquireOrAdd(entry.getKey());
             try {
-                writeWithRetries(file, entry.getValue());
+                writeRuns(file, entry.getValue());
             } finally {
                 file.release();
+            }
+        }
+    }
+
+    /** The batches of a file are consecutive, except around the holes of a restored backup. */
+    private void writeRuns(SegmentFile file, List<SegmentAppend> appends) throws IOException {
+        int from = 0;
+        for (int next = 1; next <= appends.size(); next++) {
+            SegmentAppend last = appends.get(next - 1);
+            long end = last.before().length() + last.header().totalBytes();
+            if (next == appends.size() || appends.get(next).before().length() > end) {
+                writeWithRetries(file, appends.subList(from, next));
+                from = next;
             }
         }
     }

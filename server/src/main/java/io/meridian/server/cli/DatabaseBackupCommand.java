@@ -79,7 +79,9 @@ final class DatabaseBackupCommand implements Runnable {
                     text(backup, "state"),
                     text(backup, "keys"),
                     text(backup, "backup_size"),
-                    backup.hasNonNull("error") ? text(backup, "error") : "-"));
+                    backup.hasNonNull("error")
+                            ? text(backup, "error")
+                            : backup.hasNonNull("warning") ? text(backup, "warning") : "-"));
         }
         DatabasePrinter.columns(rows, out);
     }
@@ -178,6 +180,9 @@ final class DatabaseBackupCommand implements Runnable {
         @Override
         void print(JsonNode restore) {
             out().println("restored backup " + text(restore, "backup_id") + " into " + Terminal.printable(database));
+            if (restore.hasNonNull("warning")) {
+                out().println(text(restore, "warning"));
+            }
             long discarded = restore.path("discarded_messages").asLong();
             if (discarded != 0) {
                 out().println("undelivered messages in the queue that it replaced: "

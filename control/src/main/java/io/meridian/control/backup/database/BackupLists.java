@@ -7,9 +7,11 @@ import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.proto.BackupListRecord;
+import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.proto.RestoreRecord;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -142,5 +144,27 @@ final class BackupLists {
                 list,
                 backup -> backup.getId().equals(id) && backup.getState() == BackupRecord.State.PENDING,
                 backup -> backup.setState(BackupRecord.State.FAILED).setError(error));
+    }
+
+    /**
+     * Deletes the daily backups that have enough completed successors. The last one that lacks fewer records than the
+     * newest stays, because it may have their only copy.
+     */
+    static BackupListRecord withoutExpired(BackupListRecord list, int dailyKept) {
+        List<BackupRecord> newestFirst = in(list, BackupRecord.State.COMPLETED)
+                .filter(BackupRecord::getIsDaily)
+                .toList()
+                .reversed();
+        BackupRecord fuller = newestFirst.stream()
+                .filter(backup -> lostBytesOf(backup) < lostBytesOf(newestFirst.getFirst()))
+                .findFirst()
+                .orElse(null);
+        return deleting(list, backup -> newestFirst.indexOf(backup) >= dailyKept && !backup.equals(fuller));
+    }
+
+    private static long lostBytesOf(BackupRecord backup) {
+        return backup.getPartsList().stream()
+                .mapToLong(BackupPartRecord::getLostBytes)
+                .sum();
     }
 }

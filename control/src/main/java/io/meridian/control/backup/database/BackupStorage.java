@@ -72,6 +72,9 @@ final class BackupStorage implements AutoCloseable {
     @FunctionalInterface
     interface Commands {
         void accept(int number, List<Bytes> args);
+
+        /** Reports offsets of a segment that no node had when the backup was made. */
+        default void lacks(Bytes segmentKey, long fromOffset, long endOffset) {}
     }
 
     BackupStorage(Optional<Target> target, String cluster, String node) {
@@ -189,14 +192,9 @@ final class BackupStorage implements AutoCloseable {
             try {
                 SegmentUpload.Result uploaded = new SegmentUpload(segmentsOf(backup), source, (_, _, _) -> check.run())
                         .run(backup.getId() + "/" + listOf(part.getFile()), Map.of(database, segments));
-                if (!uploaded.lost().isEmpty()) {
-                    // A restore sends every segment through the log, so it could not leave one out.
-                    Segment first = uploaded.lost().all().getFirst().segment();
-                    throw JobException.permanent("no node has all records with the offsets " + first.baseOffset()
-                            + " to " + (first.endOffset() - 1)
-                            + " of a partition; an operator may be able to recover them,"
-                            + " see docs/runbooks.md#if-no-node-has-a-segment");
-                }
+                part.setLostBytes(uploaded.lost().all().stream()
+                        .mapToLong(lost -> lost.segment().length())
+                        .sum());
                 part.setSegmentBytes(uploaded.bytes());
             } catch (IOException failed) {
                 throw JobException.retryable(
@@ -206,9 +204,9 @@ final class BackupStorage implements AutoCloseable {
         }
 
         /** Reads the part back, and returns it only if it can be restored. */
-        BackupPartRecord finish() {
+        BackupPartRecord finish(Commands commands) {
             BackupPartRecord written = part.build();
-            read(backup, written, new SegmentCommands.Options(0, true), FeatureLevels.KNOWN.highest(), (_, _) -> {});
+            read(backup, written, new SegmentCommands.Options(0, true), FeatureLevels.KNOWN.highest(), commands);
             return written;
         }
 
@@ -255,10 +253,14 @@ final class BackupStorage implements AutoCloseable {
                 level, Runtime.getRuntime().maxMemory() / HEAP_PER_VALUE, level >= FeatureLevels.LEVEL_4);
         try {
             SharedSegments shared = segmentsOf(backup);
-            List<StoredSegment> stored = part.getSegmentBytes() == 0
+            boolean lacksRecords = part.getLostBytes() > 0;
+            if (lacksRecords && level < FeatureLevels.LEVEL_4) {
+                throw JobException.permanent("a backup that lacks records can be restored only from feature level 4");
+            }
+            List<StoredSegment> stored = part.getSegmentBytes() == 0 && !lacksRecords
                     ? List.of()
                     : shared.readList(backup.getId() + "/" + listOf(part.getFile()));
-            SegmentCommands segments = new SegmentCommands(shared, stored, options, commands);
+            SegmentCommands segments = new SegmentCommands(shared, stored, lacksRecords, options, commands);
             var _ = new RdbImport(file, COMMAND_BYTES_MAX, values, receiverFor(commands, segments)).read();
         } catch (UnusableException | CorruptBytesException damaged) {
             requireSharedWith(backup, part.getNode());

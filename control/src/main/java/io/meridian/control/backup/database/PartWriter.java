@@ -68,16 +68,21 @@ final class PartWriter {
         }
         awaitAcknowledgedWrites();
         BackupStorage.Upload upload = storage.new Upload(backup, replica.group());
+        LostRecords lost = new LostRecords();
         BackupPartRecord part;
         try {
             write(layout, upload);
-            part = upload.finish();
+            part = upload.finish(lost);
         } catch (RuntimeException failed) {
             discardQuietly(upload);
             throw failed;
         }
+        String warning = lost.warning();
+        if (!warning.isEmpty()) {
+            LOG.warn("backup {} of database #{}: {}", backup.getId(), database, warning);
+        }
         // If the outcome is unknown the files must stay. They go with the backup if the part is not recorded.
-        BackupListRecord list = context.lists().change(database, before -> withPart(before, layout, part));
+        BackupListRecord list = context.lists().change(database, before -> withPart(before, layout, part, warning));
         BackupRecord now = BackupLists.find(list, backup.getId()).orElse(BackupRecord.getDefaultInstance());
         if (!now.getPartsList().contains(part)) {
             upload.discard();
@@ -161,7 +166,7 @@ final class PartWriter {
     }
 
     /** Adds the part, and drops those of an earlier layout: together they might lack keys that have moved. */
-    private BackupListRecord withPart(BackupListRecord list, Layout layout, BackupPartRecord part) {
+    private BackupListRecord withPart(BackupListRecord list, Layout layout, BackupPartRecord part, String warning) {
         BackupRecord now = BackupLists.find(list, backup.getId())
                 .filter(found ->
                         found.getState() == BackupRecord.State.PENDING && lacksPart(found, layout, part.getGroup()))
@@ -177,18 +182,13 @@ final class PartWriter {
                             ByteString.copyFrom(new Layout(0, layout.main(), layout.prefixes(), List.of()).encoded()));
         }
         next.addParts(part);
+        if (part.getGroup().equals(layout.main())) {
+            next.setWarning(warning);
+        }
         if (next.getPartsCount() == layout.groups().size()) {
             next.setState(BackupRecord.State.COMPLETED).clearRequestedOn();
         }
-        return withoutExpired(
-                BackupLists.with(list, now::equals, old -> old.clear().mergeFrom(next.build())));
-    }
-
-    /** A daily backup expires only once enough newer ones are complete. */
-    private BackupListRecord withoutExpired(BackupListRecord list) {
-        List<BackupRecord> daily = BackupLists.in(list, BackupRecord.State.COMPLETED)
-                .filter(BackupRecord::getIsDaily)
-                .toList();
-        return BackupLists.deleting(list, daily.subList(0, Math.max(0, daily.size() - context.dailyKept()))::contains);
+        return BackupLists.withoutExpired(
+                BackupLists.with(list, now::equals, old -> old.clear().mergeFrom(next.build())), context.dailyKept());
     }
 }

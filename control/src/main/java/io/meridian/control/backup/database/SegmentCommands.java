@@ -16,11 +16,13 @@ import java.util.stream.Collectors;
 
 /**
  * Turns the segments of a database's backup into the commands that load them. The records pass through the log, so
- * every replica writes them as it applies it, and the group's archive has them.
+ * every replica writes them as it applies it, and the group's archive has them. A segment's row skips the batches that
+ * the backup lacks, so they are missing again, and no consumer passes them unnoticed.
  */
 final class SegmentCommands {
     private final SharedSegments shared;
     private final Map<Long, StoredSegment> storedById;
+    private final boolean mayLackSegments;
     private final Options options;
     private final BackupStorage.Commands commands;
 
@@ -31,32 +33,49 @@ final class SegmentCommands {
      */
     record Options(long salt, boolean isWriter) {}
 
+    /** @param mayLackSegments whether the backup is known to lack records, and so may list no part of a segment */
     SegmentCommands(
-            SharedSegments shared, List<StoredSegment> stored, Options options, BackupStorage.Commands commands) {
+            SharedSegments shared,
+            List<StoredSegment> stored,
+            boolean mayLackSegments,
+            Options options,
+            BackupStorage.Commands commands) {
         this.shared = shared;
         this.storedById =
                 stored.stream().collect(Collectors.toMap(one -> one.segment().id(), one -> one));
+        this.mayLackSegments = mayLackSegments;
         this.options = options;
         this.commands = commands;
     }
 
     /** Loads the row of a segment with its batches. */
     void load(Bytes key, Segment segment) throws IOException {
-        long id = EntryContext.mix(segment.id() + EntryContext.mix(options.salt)) >>> 1;
-        if (segment.length() > 0) {
-            StoredSegment stored = storedById.get(segment.id());
-            if (stored == null || !stored.holds(segment)) {
-                throw new UnusableException("the backup names a segment whose records it lacks");
-            }
+        StoredSegment stored = storedById.get(segment.id());
+        boolean isAbsent = stored == null && segment.length() > 0;
+        if (isAbsent ? !mayLackSegments : stored != null && !stored.holds(segment)) {
+            throw new UnusableException("the backup names a segment whose records it lacks");
+        }
+        long id = Segment.restoredId(
+                EntryContext.mix(segment.id() + EntryContext.mix(options.salt)),
+                stored == null ? isAbsent : stored.hasHoles());
+        if (stored != null) {
             put(key, Segment.empty(id, segment.baseOffset(), segment.createdMillis()));
-            loadBatches(key, stored);
+            loadBatches(key, id, stored);
+        } else if (isAbsent) {
+            commands.lacks(key, segment.baseOffset(), segment.endOffset());
         }
         put(key, segment.withId(id));
     }
 
-    private void loadBatches(Bytes key, StoredSegment stored) throws IOException {
+    private void loadBatches(Bytes key, long id, StoredSegment stored) throws IOException {
         try {
-            shared.read(stored, batch -> commands.accept(RestoreCommands.BATCH_NUMBER, List.of(key, batch)));
+            shared.read(
+                    stored,
+                    batch -> commands.accept(RestoreCommands.BATCH_NUMBER, List.of(key, batch)),
+                    (before, after) -> {
+                        commands.lacks(key, before.endOffset(), after.endOffset());
+                        put(key, after.withId(id));
+                    });
         } catch (UnusableException damaged) {
             if (!options.isWriter) {
                 throw damaged;
