@@ -41,14 +41,13 @@ final class QueueAdmin {
         this.operator = new Operator(cluster, log);
         this.events = events;
         this.log = log;
+        // In all regions, because the final comparison of digests expects every group on every node.
+        String home = cluster.layout().home();
+        List<String> others = cluster.layout().regions().keySet().stream()
+                .filter(region -> !region.equals(home))
+                .toList();
         JsonNode database = manage(
-                "POST",
-                "database",
-                Map.of(
-                        "database_name",
-                        "jobs",
-                        "primary_region",
-                        cluster.layout().home()));
+                "POST", "database", Map.of("database_name", "jobs", "primary_region", home, "read_regions", others));
         this.id = database.path("database_id").asText();
         this.name = database.path("name").asText();
         this.token = database.path("rest_token").asText();
@@ -172,7 +171,7 @@ final class QueueAdmin {
                 : new Verdict.Broken(response.toString());
     }
 
-    private JsonNode manage(String method, String path, Map<String, String> body) {
+    private JsonNode manage(String method, String path, Map<String, ?> body) {
         return await(method + " " + path + " succeeds", () -> {
             ManagementClient.Response response =
                     api.send(firstNode(), method, path, body, method.equals("POST") ? path.replace('/', '-') : "");
