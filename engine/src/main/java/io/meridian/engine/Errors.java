@@ -54,6 +54,14 @@ public final class Errors {
     public static final Reply.Failure TOKEN_ROTATED =
             new Reply.Failure("WRONGPASS the token has been rotated, and the command was not run");
 
+    /** The error for a command whose node has missed the deletion of its client's user or password. */
+    public static final Reply.Failure USER_REVOKED =
+            new Reply.Failure("WRONGPASS the user or its password has been removed, and the command was not run");
+
+    /** The error for a command whose node has checked it against outdated ACL rules. */
+    public static final Reply.Failure RIGHTS_CHANGED =
+            FailureKind.TRYAGAIN.failure("the user's permissions have changed, and the command was not run");
+
     /** The error for a write to a created database that its group has not opened, or has lost in a failover. */
     public static final Reply.Failure DATABASE_NOT_OPEN =
             FailureKind.TRYAGAIN.failure("the database is not open in its group yet, nothing was applied");
@@ -148,5 +156,10 @@ public final class Errors {
 
     public static CommandException invalidExpire(String name) {
         return new CommandException("ERR invalid expire time in '" + name.toLowerCase(Locale.ROOT) + "' command");
+    }
+
+    /** Whether a group has refused a credential that the client's node still accepts. */
+    public static boolean isRevoked(Reply reply) {
+        return reply.equals(TOKEN_ROTATED) || reply.equals(USER_REVOKED);
     }
 }

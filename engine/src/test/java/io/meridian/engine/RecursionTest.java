@@ -77,6 +77,7 @@ class RecursionTest {
             entry("Codec", TYPES),
             entry("RecordCodec", TYPES),
             entry("DueHeap", "a binary heap of an int-sized list is at most 31 levels deep"),
+            entry("CallerCheck", ONCE),
             entry("CommandReplies", ONCE),
             entry("ExpiryQuery", ONCE),
             entry("JsonBuilder", ONCE),

@@ -334,7 +334,7 @@ final class CommandExchange implements Exchange {
     /** Receives a reply. An exception must not reach the caller, which also delivers replies to other clients. */
     private void onReply(int index, Reply reply) {
         try {
-            boolean isKeyStillValid = connection.isForApiKey() && reply.equals(Errors.TOKEN_ROTATED);
+            boolean isKeyStillValid = connection.isForApiKey() && Errors.isRevoked(reply);
             storeReply(index, isKeyStillValid ? RestErrors.ACCESS_CHANGED : reply);
             finishIfComplete();
         } catch (RuntimeException failed) {

@@ -199,7 +199,7 @@ final class ServiceExchange implements Exchange {
         deferred = null;
         if (sink != null) {
             boolean hasOwnToken = !isGuest && !connection.isForApiKey();
-            sink.reply(!hasOwnToken && reply.equals(Errors.TOKEN_ROTATED) ? RestErrors.ACCESS_CHANGED : reply);
+            sink.reply(!hasOwnToken && Errors.isRevoked(reply) ? RestErrors.ACCESS_CHANGED : reply);
         }
     }
 

@@ -7,13 +7,17 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Xxh3;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated changes that ACL SETUSER and ACL DELUSER have made to a database's users.
@@ -39,10 +43,43 @@ public final class AclUsers {
     private final NavigableMap<Bytes, Optional<AclUser>> changed = new TreeMap<>();
     // The changed users that are or were in some node's configuration; configurations may differ between nodes.
     private final NavigableSet<Bytes> configuredNames = new TreeSet<>();
+    // The same changes by the hash of the name, and then by name, so that no collision depends on the order of writes.
+    private final NavigableSet<Change> byHash =
+            new TreeSet<>(Comparator.comparingLong(Change::nameHash).thenComparing(Change::name));
     private long bytes;
     private long memoryBytes;
     private LongConsumer account = _ -> {};
     private LongConsumer checkGrowth = _ -> {};
+
+    /**
+     * What ACL commands have made of a user.
+     *
+     * @param user null for a configured user that was deleted
+     * @param rightsHash see {@link #hashOfRights}
+     */
+    public record Change(
+            long nameHash, Bytes name, @Nullable AclUser user, long rightsHash) {
+        /** The encoded rights of a user that exists. */
+        public Bytes rights() {
+            return Objects.requireNonNull(user).rights(name).encoded();
+        }
+    }
+
+    /** A non-negative hash of a user's name; 0 for the default user, so that it takes one byte in the log. */
+    public static long hashOfName(Bytes name) {
+        return name.equals(DEFAULT) ? 0 : Xxh3.hash(name) >>> 1;
+    }
+
+    /** A non-negative hash of {@link Rights#encoded}; 0 if everything is allowed. */
+    public static long hashOfRights(Bytes rights) {
+        return rights.isEmpty() ? 0 : Xxh3.hash(rights) >>> 1;
+    }
+
+    /** The change of the user with this {@link #hashOfName}; null if there is none. */
+    public @Nullable Change changeOf(long nameHash) {
+        Change found = byHash.isEmpty() ? null : byHash.ceiling(new Change(nameHash, Bytes.EMPTY, null, 0));
+        return found != null && found.nameHash == nameHash ? found : null;
+    }
 
     /**
      * Charges the users' heap bytes to an account, now and after each change.
@@ -111,6 +148,7 @@ public final class AclUsers {
         bytes -= sizeOf(name);
         charge(-memoryOf(name));
         changed.remove(name);
+        unindex(name);
         configuredNames.remove(name);
     }
 
@@ -123,7 +161,16 @@ public final class AclUsers {
     private void set(Bytes name, Optional<AclUser> user) {
         bytes += sizeOf(name, user) - sizeOf(name);
         charge(memoryOf(name, user) - memoryOf(name));
-        changed.put(name.copy(), user);
+        Bytes kept = name.copy();
+        changed.put(kept, user);
+        long rightsHash =
+                user.map(one -> hashOfRights(one.rights(kept).encoded())).orElse(0L);
+        unindex(kept);
+        byHash.add(new Change(hashOfName(kept), kept, user.orElse(null), rightsHash));
+    }
+
+    private void unindex(Bytes name) {
+        byHash.remove(new Change(hashOfName(name), name, null, 0));
     }
 
     private void charge(long more) {
@@ -153,6 +200,7 @@ public final class AclUsers {
     public AclUsers copy() {
         AclUsers copy = new AclUsers();
         copy.changed.putAll(changed);
+        copy.byHash.addAll(byHash);
         copy.configuredNames.addAll(configuredNames);
         copy.bytes = bytes;
         copy.memoryBytes = memoryBytes;

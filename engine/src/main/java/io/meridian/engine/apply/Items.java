@@ -17,6 +17,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.database.IdempotencyTable;
 import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.ItemReader;
@@ -135,6 +136,10 @@ final class Items {
         Reply refusal = keys.auxiliary().databases().isWritable(database) ? null : refusalOf(item, database);
         if (refusal == null && keys.auxiliary().databases().isRotatedSince(database, reader.tokenGeneration())) {
             refusal = Errors.TOKEN_ROTATED;
+        }
+        Caller caller = reader.caller();
+        if (refusal == null && caller != null && keys.databases().isMain(database)) {
+            refusal = caller.refusal(keys.auxiliary().users(database), commands, item);
         }
         if (refusal == null && isRestoring && !passesRestore(item)) {
             refusal = Errors.DATABASE_RESTORING;

@@ -5,7 +5,6 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
@@ -195,7 +194,7 @@ public final class CommandBatch {
     public void provenance(@Nullable Provenance provenance) {
         if (provenance != null) {
             CommandCodec.writeProvenance(bytes, provenance);
-            featureLevel = Math.max(featureLevel, FeatureLevels.LEVEL_3);
+            featureLevel = Math.max(featureLevel, provenance.featureLevel());
             hasSigned |= provenance.signedSeconds() != Provenance.NONE;
         }
     }

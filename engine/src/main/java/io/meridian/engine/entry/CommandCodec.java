@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * item        = provenance? (command | transaction | idempotent)
  * provenance  = 3 tokenGeneration+1:varint signedSeconds+1:varint
+ *             | 4 tokenGeneration+1:varint signedSeconds+1:varint caller
  * command     = 0 database:varint number:u8 args
  * transaction = 1 database:varint parts
  * idempotent  = 2 database:varint key:bytes content:i64 memoryBytesMax:i64 parts
@@ -44,6 +45,9 @@ public final class CommandCodec {
     /** Starts the {@link Provenance} that precedes an item. */
     static final int PROVENANCE = 3;
 
+    /** Starts a {@link Provenance} that has a {@link Caller}. */
+    static final int PROVENANCE_WITH_CALLER = 4;
+
     /** Replaces the database number of a queued command that was rejected. */
     private static final int REFUSED = 255;
 
@@ -55,47 +59,57 @@ public final class CommandCodec {
     }
 
     static void writeProvenance(ByteWriter out, Provenance provenance) {
-        out.u8(PROVENANCE);
+        Caller caller = provenance.caller();
+        out.u8(caller == null ? PROVENANCE : PROVENANCE_WITH_CALLER);
         out.varint(provenance.tokenGeneration() + 1);
         out.varint(provenance.signedSeconds() + 1);
+        if (caller != null) {
+            caller.writeTo(out);
+        }
     }
 
     /** Reads the kind of the next item, and skips its provenance. */
     public static int readKind(ByteReader in) {
         int kind = in.u8();
-        if (kind != PROVENANCE) {
+        if (kind != PROVENANCE && kind != PROVENANCE_WITH_CALLER) {
             return kind;
         }
-        var _ = in.varint();
-        var _ = in.varint();
+        for (int left = kind == PROVENANCE ? 2 : 2 + Caller.VARINTS; left > 0; left--) {
+            var _ = in.varint();
+        }
         return in.u8();
+    }
+
+    /** The provenance of an encoded item; all of its parts are absent if it has none. */
+    public static Provenance provenanceOf(Bytes item) {
+        ByteReader in = new ByteReader(item);
+        int kind = item.isEmpty() ? COMMAND : in.u8();
+        return kind == PROVENANCE || kind == PROVENANCE_WITH_CALLER
+                ? new Provenance(
+                        in.varint() - 1, in.varint() - 1, kind == PROVENANCE ? null : Caller.readFrom(in, null))
+                : new Provenance(Provenance.NONE, Provenance.NONE);
     }
 
     /** The {@link Provenance#signedSeconds} of an encoded item. */
     public static long signedSecondsOf(Bytes item) {
-        ByteReader in = new ByteReader(item);
-        if (item.isEmpty() || in.u8() != PROVENANCE) {
-            return Provenance.NONE;
-        }
-        var _ = in.varint();
-        return in.varint() - 1;
+        return provenanceOf(item).signedSeconds();
     }
 
     /** The {@link Provenance#tokenGeneration} of an encoded item. */
     public static long tokenGenerationOf(Bytes item) {
-        ByteReader in = new ByteReader(item);
-        return item.isEmpty() || in.u8() != PROVENANCE ? Provenance.NONE : in.varint() - 1;
+        return provenanceOf(item).tokenGeneration();
     }
 
-    /** An encoded item whose provenance, if any, has only its token's generation. */
+    /** An encoded item whose provenance, if any, has no signature's time. */
     public static Bytes withoutSignature(Bytes item) {
-        if (signedSecondsOf(item) == Provenance.NONE) {
+        Provenance signed = provenanceOf(item);
+        if (signed.signedSeconds() == Provenance.NONE) {
             return item;
         }
         ByteReader in = new ByteReader(item);
         var _ = readKind(in);
         ByteWriter out = new ByteWriter(item.length());
-        writeProvenance(out, new Provenance(tokenGenerationOf(item), Provenance.NONE));
+        writeProvenance(out, new Provenance(signed.tokenGeneration(), Provenance.NONE, signed.caller()));
         out.raw(in.array(), in.at() - 1, in.remaining() + 1);
         return out.toBytes();
     }

@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.keyspace.GroupKeys;
+import org.jspecify.annotations.Nullable;
 
 /** Reads batch items as {@link CommandCodec} wrote them, without allocating for single commands. */
 public final class ItemReader {
@@ -13,6 +14,7 @@ public final class ItemReader {
     private int provenanceBytes;
     private long tokenGeneration = Provenance.NONE;
     private long signedSeconds = Provenance.NONE;
+    private @Nullable Caller caller;
 
     /** A decoded item: a single command or a transaction. */
     public sealed interface Content permits Line, Transaction {}
@@ -40,14 +42,16 @@ public final class ItemReader {
     public Content next(ByteReader in) {
         int start = in.at();
         int kind = in.u8();
-        if (kind == CommandCodec.PROVENANCE) {
+        if (kind == CommandCodec.PROVENANCE || kind == CommandCodec.PROVENANCE_WITH_CALLER) {
             tokenGeneration = in.varint() - 1;
             signedSeconds = in.varint() - 1;
+            caller = kind == CommandCodec.PROVENANCE ? null : Caller.readFrom(in, caller);
             provenanceBytes = in.at() - start;
             kind = in.u8();
         } else {
             tokenGeneration = Provenance.NONE;
             signedSeconds = Provenance.NONE;
+            caller = null;
             provenanceBytes = 0;
         }
         return switch (kind) {
@@ -87,6 +91,11 @@ public final class ItemReader {
     /** See {@link Provenance#signedSeconds}. */
     public long signedSeconds() {
         return signedSeconds;
+    }
+
+    /** See {@link Provenance#caller}. */
+    public @Nullable Caller caller() {
+        return caller;
     }
 
     private static int database(ByteReader in) {

@@ -327,7 +327,7 @@ public final class AuxiliaryState {
     }
 
     /** A database's ACL user changes on top of the configuration, for reading only. */
-    AclUsers users(int database) {
+    public AclUsers users(int database) {
         return users.getOrDefault(database, AclUsers.NONE);
     }
 

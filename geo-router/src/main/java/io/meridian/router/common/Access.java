@@ -3,11 +3,14 @@ package io.meridian.router.common;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.Permissions;
+import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.proto.KafkaCredentialRecord;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a credential grants: access to one database as one user.
@@ -68,9 +71,24 @@ public record Access(
                 true);
     }
 
-    /** See {@link Provenance#tokenGeneration}. Users that ACL SETUSER has created have none. */
+    /** See {@link Provenance#tokenGeneration}. Users that ACL SETUSER has created have none. A configured database's tokens have generation 0, because it may
+     * have been adopted. */
     public long tokenGeneration() {
-        return definition.isManaged() && definition.hasUser(user) ? definition.tokenGeneration() : Provenance.NONE;
+        return definition.hasUser(user) ? definition.tokenGeneration() : Provenance.NONE;
+    }
+
+    /**
+     * The user as its group checks it; null for a Kafka credential, which no ACL command affects.
+     *
+     * @param needsPassword see {@link Caller#needsPassword}
+     */
+    public @Nullable Caller caller(boolean needsPassword) {
+        for (KafkaCredentialRecord credential : definition.kafkaCredentials()) {
+            if (credential.getUser().equals(user)) {
+                return null;
+            }
+        }
+        return Caller.of(Bytes.of(user), born, rights, digest, needsPassword);
     }
 
     /** The database's name. */

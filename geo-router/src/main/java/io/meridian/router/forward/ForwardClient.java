@@ -80,6 +80,7 @@ public final class ForwardClient implements Peers, AutoCloseable {
                         .setNumber(read.number())
                         .setArgs(Wire.args(read.args()))
                         .setNextTokenGeneration(read.tokenGeneration() + 1)
+                        .setCaller(Wire.caller(read.caller()))
                         .setLinearizable(read.linearizable())
                         .setMinIndex(read.minIndex())
                         .setIncarnation(read.incarnation())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.forward;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.meridian.engine.Args;
@@ -15,6 +16,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.entry.Attempts;
+import io.meridian.engine.entry.CallerCheck;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.engine.entry.ExpiryQuery;
@@ -241,13 +243,19 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 if (next < request.getReadsCount() && request.getReads(next).getPosition() == position) {
                     PiggybackedRead read = request.getReads(next++);
                     Command.Query query = TokenCheck.around(
-                            query(Wire.args(read.getArgs())), read.getDatabase(), read.getNextTokenGeneration() - 1);
+                            query(Wire.args(read.getArgs()), read.getCaller()),
+                            read.getDatabase(),
+                            read.getNextTokenGeneration() - 1);
                     items.add(new CommandBatch.Item(read.getDatabase(), read.getNumber(), query));
                 } else {
                     items.add(WRITE);
                 }
             }
             return items;
+        }
+
+        private Command.Query query(Args args, ByteString caller) {
+            return CallerCheck.around(query(args), Wire.caller(caller), commands, args);
         }
 
         private Command.Query query(Args args) {
@@ -297,8 +305,8 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 return;
             }
             Args line = Wire.args(request.getArgs());
-            Command.Query query =
-                    TokenCheck.around(query(line), request.getDatabase(), request.getNextTokenGeneration() - 1);
+            Command.Query query = TokenCheck.around(
+                    query(line, request.getCaller()), request.getDatabase(), request.getNextTokenGeneration() - 1);
             ForwardedReadCall reading = new ForwardedReadCall(
                     id,
                     new LocalRead(longReads, replica, request.getDatabase(), request.getNumber(), query),

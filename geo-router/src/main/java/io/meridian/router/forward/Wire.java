@@ -12,6 +12,8 @@ import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
+import io.meridian.engine.entry.Caller;
+import io.meridian.engine.entry.CallerCheck;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.Replica;
@@ -26,6 +28,7 @@ import io.meridian.proto.PiggybackedRead;
 import io.meridian.proto.Stages;
 import io.meridian.proto.TimeDebt;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between the router's values and forwarded messages. */
 final class Wire {
@@ -74,10 +77,19 @@ final class Wire {
                         .setDatabase(item.database())
                         .setNumber(item.number())
                         .setNextTokenGeneration(item.query() instanceof TokenCheck check ? check.generation() + 1 : 0)
+                        .setCaller(caller(CallerCheck.callerIn(item.query())))
                         .setArgs(args(reads.get(read++))));
             }
         }
         return request.build();
+    }
+
+    static ByteString caller(@Nullable Caller caller) {
+        return UnsafeByteOperations.unsafeWrap(Caller.encoded(caller).toArray());
+    }
+
+    static @Nullable Caller caller(ByteString encoded) {
+        return Caller.decoded(Bytes.of(encoded.toByteArray()));
     }
 
     static ByteString args(Args args) {

@@ -3,6 +3,7 @@ package io.meridian.router.route;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Provenance;
@@ -14,6 +15,7 @@ import io.meridian.router.local.BlockedClients;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The router's interface to other nodes. Safe for any thread; completions may run on any thread. */
 public interface Peers {
@@ -98,6 +100,7 @@ public interface Peers {
      * @param incarnation the incarnation of that index, see {@link GroupView#minIndexOf}
      * @param args must not be modified
      * @param tokenGeneration see {@link Provenance#tokenGeneration}
+     * @param caller the user that the group's leader checks; null for none
      */
     record ForwardedRead(
             String group,
@@ -109,7 +112,8 @@ public interface Peers {
             long incarnation,
             Args args,
             UpstreamOptions options,
-            long tokenGeneration) {
+            long tokenGeneration,
+            @Nullable Caller caller) {
         /** Creates a read that does not wait for an index first, and depends on no token. */
         public ForwardedRead(
                 String group,
@@ -130,7 +134,8 @@ public interface Peers {
                     incarnation,
                     args,
                     UpstreamOptions.NONE,
-                    Provenance.NONE);
+                    Provenance.NONE,
+                    null);
         }
 
         /** Creates a linearizable read that belongs to no session. */

@@ -14,6 +14,7 @@ import io.meridian.engine.command.Denial.Reason;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.router.acl.AclLog;
@@ -71,6 +72,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
     private final TrackedKeys tracking;
     private @Nullable Access access;
     private long tokenGeneration = Provenance.NONE;
+    private @Nullable Caller caller;
     private long signedSeconds = Provenance.NONE;
     // The last one that was needed, so that a write allocates none.
     private Provenance provenance = new Provenance(Provenance.NONE, Provenance.NONE);
@@ -138,8 +140,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
             recorder.stopMonitoring();
             var _ = transactions.get().unwatch();
         }
-        access = now;
-        tokenGeneration = now == null ? Provenance.NONE : now.tokenGeneration();
+        use(now);
 
         quota.enter(now == null ? Traffic.UNAUTHENTICATED : now.databaseId());
         clientState.authenticated(opened);
@@ -147,6 +148,17 @@ public final class Login implements Session.Authentication, Multi.Guard {
             consistency.useDefault(now.levelFor(frontend));
         }
         tracking.authenticated(line -> check(context.commands().require(line), line));
+    }
+
+    // A REST connection is admitted again for each request, usually with the same object.
+    @SuppressWarnings("ReferenceEquality")
+    private void use(@Nullable Access now) {
+        if (now != access) {
+            access = now;
+            tokenGeneration = now == null ? Provenance.NONE : now.tokenGeneration();
+            // An HTTP client sends its password with each request.
+            caller = now == null ? null : now.caller(frontend.equals(Frontend.REST));
+        }
     }
 
     private Optional<ClientOrigin.Refusal> originRefusal(Access to) {
@@ -182,8 +194,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
         Optional<Access> now = credentials.renewed(before);
         // Keep the old access until the connection closes, because the subscriptions belong to its database.
         now.ifPresent(renewed -> {
-            access = renewed;
-            tokenGeneration = renewed.tokenGeneration();
+            use(renewed);
             clientState.renewed(renewed);
             consistency.defaultChanged(renewed.levelFor(frontend));
         });
@@ -239,6 +250,12 @@ public final class Login implements Session.Authentication, Multi.Guard {
         return tokenGeneration;
     }
 
+    /** See {@link Access#caller}. */
+    @Nullable
+    Caller caller() {
+        return caller;
+    }
+
     /** Sets {@link Provenance#signedSeconds} for the following writes. */
     public void signed(long createdSeconds) {
         signedSeconds = createdSeconds;
@@ -247,13 +264,20 @@ public final class Login implements Session.Authentication, Multi.Guard {
     /** What is logged with the next write; null if there is nothing to log, or its group could not read it. */
     @Nullable
     Provenance provenance() {
-        // A managed database's groups have the level, even if this node is too stale to know that.
-        if (tokenGeneration == Provenance.NONE
-                && (signedSeconds == Provenance.NONE || route().view().featureLevel() < FeatureLevels.LEVEL_3)) {
+        int level = route().view().featureLevel();
+        Caller logged = level >= FeatureLevels.LEVEL_4 ? caller : null;
+        // A managed database's groups have level 3, even if this node is too stale to know that.
+        boolean isManaged = access != null && access.definition().isManaged();
+        long generation = isManaged || level >= FeatureLevels.LEVEL_4 ? tokenGeneration : Provenance.NONE;
+        if (generation == Provenance.NONE
+                && logged == null
+                && (signedSeconds == Provenance.NONE || level < FeatureLevels.LEVEL_3)) {
             return null;
         }
-        if (provenance.tokenGeneration() != tokenGeneration || provenance.signedSeconds() != signedSeconds) {
-            provenance = new Provenance(tokenGeneration, signedSeconds);
+        if (provenance.tokenGeneration() != generation
+                || provenance.signedSeconds() != signedSeconds
+                || !Objects.equals(provenance.caller(), logged)) {
+            provenance = new Provenance(generation, signedSeconds, logged);
         }
         return provenance;
     }

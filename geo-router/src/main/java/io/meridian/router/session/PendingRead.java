@@ -6,6 +6,8 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Caller;
+import io.meridian.engine.entry.CallerCheck;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.TokenCheck;
 import io.meridian.metadata.Consistency;
@@ -59,6 +61,7 @@ final class PendingRead {
     private final Reads reads;
     private final Request request;
     private final long tokenGeneration;
+    private final @Nullable Caller caller;
     private final GroupRoute route;
     private final LeaderCall leader;
     private final SessionTraces.@Nullable OpenTrace trace;
@@ -118,6 +121,7 @@ final class PendingRead {
         this.longReads = groups.longReads();
         this.request = request;
         this.tokenGeneration = reads.tokenGeneration();
+        this.caller = reads.caller();
         this.trace = trace;
         this.route = request.route();
         this.leader = new LeaderCall(groups.leaderCalls(), route, BACKOFF, this::readRemotely);
@@ -230,7 +234,9 @@ final class PendingRead {
     }
 
     private LocalRead localRead(Replica own) {
-        Query query = TokenCheck.around(request.query(), request.databaseId(), tokenGeneration);
+        Query checked =
+                CallerCheck.around(request.query(), own.isLeader() ? caller : null, context.commands(), request.args());
+        Query query = TokenCheck.around(checked, request.databaseId(), tokenGeneration);
         return new LocalRead(longReads, own, request.databaseId(), request.number(), query);
     }
 
@@ -332,7 +338,8 @@ final class PendingRead {
                         Math.max(minIndex, remote.awaitedIndex()),
                         context.localWaitMillis(),
                         request.level().isEventual()),
-                tokenGeneration);
+                tokenGeneration,
+                null);
         peers.read(status.upstream(), read, callback);
         return true;
     }
@@ -368,7 +375,8 @@ final class PendingRead {
                     min.incarnation(),
                     request.args(),
                     Peers.UpstreamOptions.NONE,
-                    tokenGeneration);
+                    tokenGeneration,
+                    caller);
             peers.read(node, read, callback);
         }
     }

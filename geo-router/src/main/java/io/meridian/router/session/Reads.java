@@ -9,6 +9,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.ExpiryQuery;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
@@ -504,6 +505,11 @@ public final class Reads {
 
     long tokenGeneration() {
         return login.tokenGeneration();
+    }
+
+    @Nullable
+    Caller caller() {
+        return login.caller();
     }
 
     MinIndexes minIndexes() {

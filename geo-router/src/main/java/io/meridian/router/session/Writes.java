@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.CallerCheck;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.TokenCheck;
 import io.meridian.engine.entry.Transaction;
@@ -242,8 +243,9 @@ public final class Writes implements BatchClient {
             return false;
         }
         Args kept = args.retained();
-        Command.Query query = TokenCheck.around(
-                routing.current().parse(read.parser(), kept), login.databaseId(), login.tokenGeneration());
+        Command.Query checked = CallerCheck.around(
+                routing.current().parse(read.parser(), kept), login.caller(), context.commands(), kept);
+        Command.Query query = TokenCheck.around(checked, login.databaseId(), login.tokenGeneration());
         order.piggybackedRead();
         proposalBuffer().read(this, sink, login.databaseId(), clientState.selected(), read.spec(), query, kept);
         trace();

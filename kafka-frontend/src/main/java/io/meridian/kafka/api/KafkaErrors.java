@@ -128,7 +128,7 @@ public final class KafkaErrors {
                 || failure.equals(RouterErrors.READ_ABORTED)
                 || failure.equals(RouterErrors.NO_AUTH)
                 || failure.equals(RouterErrors.NO_DATABASE)
-                || failure.equals(io.meridian.engine.Errors.TOKEN_ROTATED)
+                || io.meridian.engine.Errors.isRevoked(failure)
                 || failure.equals(io.meridian.engine.Errors.TOO_MANY_CLIENTS);
         return isNotApplied ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.REQUEST_TIMED_OUT;
     }

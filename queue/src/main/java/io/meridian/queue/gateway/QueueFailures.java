@@ -65,7 +65,7 @@ record QueueFailures(Quota quota, long messagesPerDay, long nowMillis) {
     }
 
     private static HttpResponseStatus statusOfOther(Reply.Failure failure) {
-        if (failure.equals(Errors.TOKEN_ROTATED)
+        if (Errors.isRevoked(failure)
                 || failure.equals(RouterErrors.NO_AUTH)
                 || failure.equals(RouterErrors.NO_DATABASE)) {
             return UNAUTHORIZED;

@@ -178,7 +178,7 @@ public final class RestErrors {
      * for an idempotency key that another request has used, and otherwise 400.
      */
     public static HttpResponseStatus statusOf(Reply.Failure failure) {
-        if (failure.equals(UNAUTHORIZED) || failure.equals(Errors.TOKEN_ROTATED)) {
+        if (failure.equals(UNAUTHORIZED) || Errors.isRevoked(failure)) {
             return HttpResponseStatus.UNAUTHORIZED;
         }
         if (failure.equals(Errors.IDEMPOTENCY_KEY_REUSED)) {

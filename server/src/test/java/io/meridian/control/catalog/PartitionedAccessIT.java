@@ -21,10 +21,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class PartitionedAccessIT {
     private static final ClusterPlan TWO_REGIONS = new ClusterPlan(List.of("ap", "eu"), 1, 0, "");
+
+    /** A write outlasts a partition, and the time that its node takes to reconnect. */
+    private static final ClusterPlan PATIENT = ClusterPlan.threeRegions(1).with("timeouts: {request: 55s}");
 
     @TempDir
     private Path folder;
@@ -68,6 +75,85 @@ final class PartitionedAccessIT {
                 try (Client owner = tenants.client("us-1", rotated)) {
                     assertThat(owner.run("MGET k loot")).isEqualTo("[after, (nil)]");
                 }
+            }
+        }
+    }
+
+    @Test
+    void aWriteThatANodeAcceptedAfterARevocationIsNotApplied() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PATIENT, folder);
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                Client owner = cluster.client("us-1");
+                Client deleted = cluster.client("eu-1");
+                Client limited = cluster.client("eu-1");
+                Client granted = cluster.client("eu-1")) {
+            Map<String, Client> clients = Map.of("deleted", deleted, "limited", limited, "granted", granted);
+            clients.forEach((user, client) -> {
+                assertThat(owner.run("ACL SETUSER " + user + " on >secret ~* +set"))
+                        .isEqualTo("OK");
+                Await.until(
+                        "the user is known",
+                        () -> client.run("AUTH default/" + user + " secret").equals("OK"));
+            });
+            assertThat(owner.run("ACL SETUSER web on >old ~* +@all")).isEqualTo("OK");
+            ManagementClient web = rest(cluster, "eu-1", owner.run("ACL RESTTOKEN web old"));
+            Await.until("the token works", () -> web.get("/set/k/v").status() == 200);
+            cluster.cut("eu", "us");
+            cluster.cut("eu", "ap");
+            assertThat(owner.pipeline(List.of(
+                            "ACL DELUSER deleted",
+                            "ACL SETUSER limited -set",
+                            "ACL SETUSER granted +get",
+                            "ACL SETUSER web <old >new")))
+                    .containsExactly("1", "OK", "OK", "OK");
+
+            List<Future<?>> writes = new ArrayList<>();
+            clients.forEach((user, client) ->
+                    writes.add(threads.submit(() -> catchThrowable(() -> client.run("SET " + user + " 1")))));
+            writes.add(threads.submit(() -> web.get("/set/web/1")));
+            try (Client watcher = cluster.client("eu-1")) {
+                Await.until(
+                        "the node has accepted the writes",
+                        () -> watcher.run("CLIENT LIST").split("cmd=set", -1).length > writes.size());
+            }
+            cluster.endCuts();
+            for (Future<?> write : writes) {
+                write.get();
+            }
+
+            Await.until(
+                    "the allowed write is applied",
+                    () -> owner.run("GET granted").equals("1"));
+            assertThat(owner.run("MGET deleted limited web")).isEqualTo("[(nil), (nil), (nil)]");
+        }
+    }
+
+    @Test
+    void theTokenFromTheFileIsUselessAtANodeThatHasMissedTheAdoption() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PATIENT, folder);
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                Client old = cluster.client("eu-1")) {
+            Tenants tenants = new Tenants(cluster);
+            assertThat(old.run("AUTH " + LocalCluster.token("us"))).isEqualTo("OK");
+            assertThat(old.run("SET k v")).isEqualTo("OK");
+            cluster.cut("eu", "us");
+            cluster.cut("eu", "ap");
+            String uuid =
+                    tenants.on("ap-1").adopt("default", Tenants.OWNER, false).getUuid();
+            Tenant rotated = Tenant.of(tenants.on("ap-1").rotateTokens(uuid));
+
+            Future<?> write = threads.submit(() -> catchThrowable(() -> old.run("INCR loot")));
+            try (Client watcher = cluster.client("eu-1")) {
+                assertThat(watcher.run("AUTH " + LocalCluster.token("us"))).isEqualTo("OK");
+                Await.until(
+                        "the node has accepted the write",
+                        () -> watcher.run("CLIENT LIST").contains("cmd=incr"));
+            }
+            cluster.endCuts();
+            write.get();
+
+            try (Client owner = tenants.client("eu-1", rotated)) {
+                assertThat(owner.run("INCRBY loot 0")).isEqualTo("0");
             }
         }
     }

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.entry;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUser;
+import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Permissions;
+import io.meridian.engine.command.Spec;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user of a command as the client's node knew it. The database's main group compares it with its own users,
+ * because that node may have missed an ACL command. It consists of hashes, so its size is bounded. Needs feature level
+ * 4.
+ *
+ * @param name see {@link AclUsers#hashOfName}
+ * @param createdIndex see {@link AclUser#createdIndex}
+ * @param rights see {@link AclUsers#hashOfRights}
+ * @param password the first 32 bits of the password's digest, plus 1; 0 if the client gave none
+ * @param needsPassword whether the password must still be valid, as for a client that sends it with each request. As
+ *     in Redis, a connection outlives its password
+ */
+public record Caller(long name, long createdIndex, long rights, long password, boolean needsPassword) {
+    /** How many numbers {@link #writeTo} writes. */
+    static final int VARINTS = 4;
+
+    /** The caller with these encoded rights. The password's digest is empty if the client gave none. */
+    public static Caller of(Bytes name, long createdIndex, Bytes rights, String digest, boolean needsPassword) {
+        return new Caller(
+                AclUsers.hashOfName(name),
+                createdIndex,
+                AclUsers.hashOfRights(rights),
+                digest.isEmpty() ? 0 : prefixOf(digest),
+                needsPassword);
+    }
+
+    private static long prefixOf(String digest) {
+        return HexFormat.fromHexDigitsToLong(digest, 0, 8) + 1;
+    }
+
+    /** This caller, refused too once its password is no longer valid. */
+    public Caller needingPassword() {
+        return new Caller(name, createdIndex, rights, password, true);
+    }
+
+    /** The error if the users no longer allow this caller's write; null if they do. */
+    public Reply.@Nullable Failure refusal(AclUsers users, CommandTable commands, ItemReader.Content item) {
+        AclUsers.Change change = users.changeOf(name);
+        Reply.Failure refusal = refusal(change);
+        if (refusal != null || change == null || change.rightsHash() == rights) {
+            return refusal;
+        }
+        List<Args> lines =
+                switch (item) {
+                    case ItemReader.Line line -> List.of(line.args());
+                    case Transaction transaction ->
+                        transaction.commands().stream()
+                                .filter(Transaction.Queued.class::isInstance)
+                                .map(step -> ((Transaction.Queued) step).args())
+                                .toList();
+                };
+        return denial(change, commands, lines);
+    }
+
+    /** The same for a read. */
+    Reply.@Nullable Failure refusal(AclUsers users, CommandTable commands, Args line) {
+        AclUsers.Change change = users.changeOf(name);
+        Reply.Failure refusal = refusal(change);
+        return refusal != null || change == null || change.rightsHash() == rights
+                ? refusal
+                : denial(change, commands, List.of(line));
+    }
+
+    private Reply.@Nullable Failure refusal(AclUsers.@Nullable Change change) {
+        if (change == null) {
+            // A configured user is unchanged. One that ACL SETUSER has created leaves no tombstone.
+            return createdIndex == 0 ? null : Errors.USER_REVOKED;
+        }
+        AclUser user = change.user();
+        return user == null || user.createdIndex() != createdIndex || (needsPassword && !hasPasswordOf(user))
+                ? Errors.USER_REVOKED
+                : null;
+    }
+
+    private boolean hasPasswordOf(AclUser user) {
+        if (!user.isOn() || password == 0 || user.passwords().isEmpty()) {
+            return user.isOn() && user.isNoPass();
+        }
+        for (String digest : user.passwords()) {
+            if (prefixOf(digest) == password) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Checks commands against changed rights, so that a grant does not fail the commands that are in flight. */
+    private static Reply.@Nullable Failure denial(AclUsers.Change change, CommandTable commands, List<Args> lines) {
+        Permissions now = commands.permissionsOf(change.rights());
+        for (Args line : lines) {
+            Spec spec = commands.requireAgain(line).spec();
+            // What these need does not follow from their arguments, so only the client's node can check them.
+            boolean isOpaque =
+                    spec.has(Flag.RUNS_COMMANDS) || spec.has(Flag.FROM_NODES) || spec.has(Flag.ENDS_TRANSACTION);
+            if (!now.allowsEverything() && (isOpaque || now.denial(spec, line).isPresent())) {
+                return Errors.RIGHTS_CHANGED;
+            }
+        }
+        return null;
+    }
+
+    /** Writes {@code name:varint createdIndex:varint rights:varint 2*password+needsPassword:varint}. */
+    void writeTo(ByteWriter out) {
+        out.varint(name);
+        out.varint(createdIndex);
+        out.varint(rights);
+        out.varint(login());
+    }
+
+    private long login() {
+        return 2 * password + (needsPassword ? 1 : 0);
+    }
+
+    /** @param last returned if it is equal, so that a client's run of writes allocates once */
+    static Caller readFrom(ByteReader in, @Nullable Caller last) {
+        long name = in.varint();
+        long createdIndex = in.varint();
+        long rights = in.varint();
+        long login = in.varint();
+        if (last != null
+                && last.name == name
+                && last.createdIndex == createdIndex
+                && last.rights == rights
+                && last.login() == login) {
+            return last;
+        }
+        return new Caller(name, createdIndex, rights, login >>> 1, (login & 1) != 0);
+    }
+
+    /** The form in forwarded reads; empty for null. */
+    public static Bytes encoded(@Nullable Caller caller) {
+        if (caller == null) {
+            return Bytes.EMPTY;
+        }
+        ByteWriter out = new ByteWriter(40);
+        caller.writeTo(out);
+        return out.toBytes();
+    }
+
+    /** Decodes the result of {@link #encoded}. */
+    public static @Nullable Caller decoded(Bytes encoded) {
+        return encoded.isEmpty() ? null : readFrom(new ByteReader(encoded), null);
+    }
+}
