@@ -12,9 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Parses regular expressions, and throws IllegalArgumentException for invalid ones. Character classes are ASCII-only.
- */
+/** Parses regular expressions, and throws IllegalArgumentException for invalid ones. */
 final class PatternParser {
     /** The maximum nesting depth, as in Rust's regex crate; traversal needs stack for each level. */
     private static final int DEPTH_MAX = 250;
@@ -25,7 +23,7 @@ final class PatternParser {
     private static final CharClass DIGIT = new CharClass(new int[] {'0', '9'}, false);
     private static final CharClass WHITESPACE = new CharClass(new int[] {'\t', '\r', ' ', ' '}, false);
 
-    /** The word characters. */
+    /** The word characters of ASCII. */
     static final CharClass WORD = new CharClass(new int[] {'0', '9', 'A', 'Z', '_', '_', 'a', 'z'}, false);
 
     private final int[] text;
@@ -35,13 +33,18 @@ final class PatternParser {
     private boolean ignoresCase;
     private boolean isDotAll;
     private boolean isMultiline;
+    private boolean isUnicode;
 
     private PatternParser(int[] text, boolean isStrict) {
         this.text = text;
         this.isStrict = isStrict;
+        this.isUnicode = isStrict;
     }
 
-    /** @param isStrict whether Rust's operators that this parser lacks are rejected instead of taken literally */
+    /**
+     * @param isStrict whether classes and cases follow Unicode as in Rust, and its operators that this parser lacks are
+     *     rejected instead of taken literally
+     */
     static Part parse(Bytes text, boolean isStrict) {
         PatternParser parser = new PatternParser(text.toString().codePoints().toArray(), isStrict);
         Part part = parser.choice();
@@ -148,10 +151,10 @@ final class PatternParser {
             return Boundary.END;
         }
         if (accept('b')) {
-            return Boundary.WORD;
+            return isUnicode ? Boundary.UNICODE_WORD : Boundary.WORD;
         }
         if (accept('B')) {
-            return Boundary.NO_WORD;
+            return isUnicode ? Boundary.NO_UNICODE_WORD : Boundary.NO_WORD;
         }
         if (isStrict && (peek() == '<' || peek() == '>')) {
             throw syntaxError();
@@ -164,6 +167,7 @@ final class PatternParser {
         boolean ignoredCase = ignoresCase;
         boolean wasDotAll = isDotAll;
         boolean wasMultiline = isMultiline;
+        boolean wasUnicode = isUnicode;
         if (accept('?') && !groupName() && flags()) {
             // Flags without a group of their own apply to the rest of the enclosing group.
             return new Sequence(List.of());
@@ -175,6 +179,7 @@ final class PatternParser {
         ignoresCase = ignoredCase;
         isDotAll = wasDotAll;
         isMultiline = wasMultiline;
+        isUnicode = wasUnicode;
         return group;
     }
 
@@ -203,7 +208,8 @@ final class PatternParser {
                 case 'i' -> ignoresCase = isOn;
                 case 's' -> isDotAll = isOn;
                 case 'm' -> isMultiline = isOn;
-                case 'u', 'U' -> {}
+                case 'u' -> isUnicode = isOn && isStrict;
+                case 'U' -> {}
                 case ':' -> {
                     return false;
                 }
@@ -216,12 +222,13 @@ final class PatternParser {
     }
 
     private CharClass character(int character) {
-        return new CharClass(caseFolded(new int[] {character, character}), false);
+        return classOf(new int[] {character, character}, false, 0);
     }
 
     private CharClass set() {
         boolean isNegated = accept('^');
         List<Integer> ranges = new ArrayList<>();
+        int unicodeClasses = 0;
         boolean isFirst = true;
         while (isFirst || peek() != ']') {
             if (isStrict && !isFirst && isAtSetOperator()) {
@@ -236,6 +243,7 @@ final class PatternParser {
                 CharClass named = named();
                 if (named != null) {
                     addRanges(ranges, named);
+                    unicodeClasses |= named.unicodeClasses();
                     continue;
                 }
                 from = escaped();
@@ -255,8 +263,13 @@ final class PatternParser {
             ranges.addAll(List.of(from, to));
         }
         at++;
-        return new CharClass(
-                caseFolded(ranges.stream().mapToInt(Integer::intValue).toArray()), isNegated);
+        return classOf(ranges.stream().mapToInt(Integer::intValue).toArray(), isNegated, unicodeClasses);
+    }
+
+    private CharClass classOf(int[] ranges, boolean isNegated, int unicodeClasses) {
+        return isUnicode
+                ? new CharClass(ranges, isNegated, unicodeClasses, ignoresCase)
+                : new CharClass(caseFolded(ranges), isNegated);
     }
 
     /** Whether an intersection, a difference or a symmetric difference of classes follows. */
@@ -283,6 +296,9 @@ final class PatternParser {
 
     /** The class that a backslash escape denotes; null if it is not a class. */
     private @Nullable CharClass named() {
+        if (isUnicode && Unicode.CLASSES.indexOf(peek()) >= 0) {
+            return new CharClass(new int[0], false, 1 << Unicode.CLASSES.indexOf(next()), false);
+        }
         return switch (peek()) {
             case 'd', 'D' -> new CharClass(DIGIT.ranges(), next() == 'D');
             case 's', 'S' -> new CharClass(WHITESPACE.ranges(), next() == 'S');

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A regular expression in the syntax of RedisJSON's filters (Rust's regex crate), without Unicode classes.
+ * A regular expression in the syntax of RedisJSON's filters (Rust's regex crate), without Unicode properties.
  *
  * <p>java.util.regex takes exponential time on some patterns and overflows the stack on others. This is a Thompson NFA
  * (Thompson 1968), which scans the text once while tracking all possible states.
@@ -36,11 +36,27 @@ public final class TextPattern {
     static final class CharClass implements Part {
         private final int[] ranges;
         private final boolean isNegated;
+        private final int unicodeClasses;
+        private final boolean foldsUnicode;
 
         /** @param ranges pairs of first and last characters */
         CharClass(int[] ranges, boolean isNegated) {
+            this(ranges, isNegated, 0, false);
+        }
+
+        /**
+         * @param unicodeClasses the {@link Unicode#CLASSES} that it includes besides the ranges
+         * @param foldsUnicode whether the ranges include the other cases of their characters
+         */
+        CharClass(int[] ranges, boolean isNegated, int unicodeClasses, boolean foldsUnicode) {
             this.ranges = ranges;
             this.isNegated = isNegated;
+            this.unicodeClasses = unicodeClasses;
+            this.foldsUnicode = foldsUnicode;
+        }
+
+        int unicodeClasses() {
+            return unicodeClasses;
         }
 
         int[] ranges() {
@@ -52,11 +68,18 @@ public final class TextPattern {
         }
 
         boolean has(int character) {
-            for (int i = 0; i < ranges.length; i += 2) {
-                if (character >= ranges[i] && character <= ranges[i + 1]) {
-                    return !isNegated;
-                }
+            if (unicodeClasses != 0 && Unicode.isInAny(unicodeClasses, character)) {
+                return !isNegated;
             }
+            int variant = character;
+            do {
+                for (int i = 0; i < ranges.length; i += 2) {
+                    if (variant >= ranges[i] && variant <= ranges[i + 1]) {
+                        return !isNegated;
+                    }
+                }
+                variant = foldsUnicode ? Unicode.nextCase(variant) : character;
+            } while (variant != character);
             return isNegated;
         }
     }
@@ -68,7 +91,9 @@ public final class TextPattern {
         LINE_BEGIN,
         LINE_END,
         WORD,
-        NO_WORD
+        NO_WORD,
+        UNICODE_WORD,
+        NO_UNICODE_WORD
     }
 
     record Sequence(List<Part> parts) implements Part {}
@@ -116,7 +141,7 @@ public final class TextPattern {
         return new TextPattern(text, false);
     }
 
-    /** Like {@link #of}, but operators that are not supported make the pattern invalid. */
+    /** Like {@link #of}, but it follows Unicode, and operators that are not supported make the pattern invalid. */
     static TextPattern strict(Bytes text) {
         return new TextPattern(text, true);
     }
@@ -205,7 +230,21 @@ public final class TextPattern {
                 boolean after = !isEnd && PatternParser.WORD.has(text.at(at));
                 yield (before != after) == (boundary == Boundary.WORD);
             }
+            case UNICODE_WORD, NO_UNICODE_WORD -> {
+                boolean before = !isBegin && isUnicodeWord(text, at - 1);
+                boolean after = !isEnd && isUnicodeWord(text, at);
+                yield (before != after) == (boundary == Boundary.UNICODE_WORD);
+            }
         };
+    }
+
+    /** Whether the character that includes this byte is a word character. */
+    private static boolean isUnicodeWord(Bytes text, int at) {
+        int start = at;
+        while (start > 0 && (text.at(start) & 0xC0) == 0x80) {
+            start--;
+        }
+        return Unicode.isWord(Utf8.codePoint(text.array(), text.offset() + start));
     }
 
     /** Appends the states of a syntax node. They continue at the state that is appended next. */
