@@ -58,7 +58,7 @@ export async function rotateTokens(id: string): Promise<Rotation> {
     .clone()
     .json()
     .catch(() => undefined)) as Secrets | undefined;
-  if (body === undefined || (!response.ok && body.rest_token === undefined)) {
+  if (body === undefined || (!response.ok && (body.rest_token ?? body.user_tokens) === undefined)) {
     throw response.ok ? noResponse() : await errorOf(response);
   }
   keepIssued(id, body);

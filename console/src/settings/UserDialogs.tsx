@@ -8,7 +8,7 @@ import { Button } from "../ui/Button";
 import { CopyField, MASK } from "../ui/copy";
 import { Dialog, FormDialog } from "../ui/dialogs";
 import { Checkbox, Segmented, TextField } from "../ui/fields";
-import { Notice } from "../ui/states";
+import { messageOf, Notice } from "../ui/states";
 import { toast } from "../ui/toast";
 import { presetRules, PRESETS, rulesError, userNameError, type Preset, type User } from "./rules";
 import { createUser, updateUser, type Credentials } from "./users";
@@ -116,6 +116,12 @@ export function CredentialsDialog({ user, onClose }: { user: Credentials; onClos
       <Notice tone="warning">
         <strong>Save these now.</strong> They cannot be shown again.
       </Notice>
+      {user.doubt !== undefined && (
+        <Notice tone="warning">
+          The change is not confirmed. {messageOf(user.doubt)} If it is lost, the user is as it was before, so keep any
+          old credentials until you have replaced these.
+        </Notice>
+      )}
       {user.token === undefined ? (
         <p>
           The node did not issue a token. To get one for REST, run <code>ACL RESTTOKEN</code> with the user’s name and

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ApiError } from "../api/http";
 import type { Command, Redis } from "../api/redis";
-import { asArray, asBytes, asText } from "../api/resp";
+import { asArray, asBytes, asText, RedisError } from "../api/resp";
 import { fromEscaped } from "../lib/bytes";
 import { messageOf } from "../ui/states";
 import { parseUser, replacementArguments, ruleArguments, type User } from "./rules";
@@ -11,6 +12,8 @@ export interface Credentials {
   password: string;
   /** Absent if the node did not issue it. The password works regardless. */
   token?: string;
+  /** Why it is unknown whether the password is in effect, or will stay so. */
+  doubt?: string;
 }
 
 const LIST: Command = ["ACL", "LIST"];
@@ -53,6 +56,26 @@ async function credentialsOf(redis: Redis, name: string, password: string): Prom
   return { name, password, token };
 }
 
+/** Also returns the credentials after an error that `isInDoubt` accepts, because nothing else could show them. */
+async function setPassword(
+  redis: Redis,
+  name: string,
+  password: string,
+  rules: Command,
+  isInDoubt: (error: ApiError | RedisError) => boolean,
+): Promise<Credentials> {
+  let doubt: string | undefined;
+  try {
+    await redis.write(["ACL", "SETUSER", fromEscaped(name), ...rules]);
+  } catch (error) {
+    if (!(error instanceof ApiError || error instanceof RedisError) || !isInDoubt(error)) {
+      throw error;
+    }
+    doubt = error.message;
+  }
+  return { ...(await credentialsOf(redis, name, password)), doubt };
+}
+
 /** @param isRetry whether an earlier call with this password may have created the user */
 export async function createUser(redis: Redis, user: User, password: string, isRetry: boolean): Promise<Credentials> {
   if ((await findUser(redis, user.name)) !== undefined) {
@@ -61,9 +84,9 @@ export async function createUser(redis: Redis, user: User, password: string, isR
       throw new Error("A user with this name exists. Choose another name, or edit that user.");
     }
   }
-  const name = fromEscaped(user.name);
-  await redis.write(["ACL", "SETUSER", name, "reset", "on", `>${password}`, ...ruleArguments(user.rules)]);
-  return credentialsOf(redis, user.name, password);
+  const rules = ["reset", "on", `>${password}`, ...ruleArguments(user.rules)];
+  // After other errors the form stays open, and a retry has the same password.
+  return setPassword(redis, user.name, password, rules, (error) => error.message.startsWith("UNKNOWN"));
 }
 
 /** Changes nothing, and returns the user, if it no longer is as `before`. */
@@ -78,8 +101,7 @@ export async function updateUser(redis: Redis, before: User, after: User): Promi
 
 export async function replacePassword(redis: Redis, name: string, password: string): Promise<Credentials> {
   await requireUser(redis, name);
-  await redis.write(["ACL", "SETUSER", fromEscaped(name), "resetpass", `>${password}`]);
-  return credentialsOf(redis, name, password);
+  return setPassword(redis, name, password, ["resetpass", `>${password}`], (error) => error.isOutcomeUnknown);
 }
 
 export async function deleteUser(redis: Redis, name: string): Promise<void> {
