@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
@@ -33,7 +35,7 @@ public final class ApiCall {
 
     // Confined to the handler's thread.
     private final Map<String, String> responseHeaders = new LinkedHashMap<>();
-    private final Map<String, String> unknownOutcomeFields = new LinkedHashMap<>();
+    private final ObjectNode unknownOutcomeFields = JsonNodeFactory.instance.objectNode();
 
     private boolean isCurrent;
     private String subject = "";
@@ -118,7 +120,12 @@ public final class ApiCall {
         unknownOutcomeFields.put(name, value);
     }
 
-    Map<String, String> unknownOutcomeFields() {
+    /** The same for a field that is an object. */
+    public void unknownOutcomeField(String name, Map<String, String> values) {
+        values.forEach(unknownOutcomeFields.putObject(name)::put);
+    }
+
+    ObjectNode unknownOutcomeFields() {
         return unknownOutcomeFields;
     }
 

@@ -156,7 +156,7 @@ public final class ApiDispatcher {
             return plain;
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("error", failure.getMessage());
-        call.unknownOutcomeFields().forEach(body::put);
+        body.setAll(call.unknownOutcomeFields());
         return Response.of(plain.status(), Response.JSON, body.toString()).withHeaders(HEADERS);
     }
 

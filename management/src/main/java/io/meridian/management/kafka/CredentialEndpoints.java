@@ -97,6 +97,7 @@ public final class CredentialEndpoints {
     }
 
     private KafkaCredential create(ApiCall call, CreateKafkaCredential body) {
+        Timeline seen = store.timeline();
         DatabaseRecord database = lookup.requireManaged(call, body.clusterId());
         String password = DatabaseToken.of(database.getId(), randomBytes(DatabaseToken.SECRET_BYTES));
         KafkaCredentialRecord credential = KafkaCredentialRecord.newBuilder()
@@ -109,7 +110,12 @@ public final class CredentialEndpoints {
                 .setScramKeys(ScramKeys.of(Bytes.of(password)).stored())
                 .setCreatedMillis(System.currentTimeMillis())
                 .build();
-        DatabaseRecord updated = databases.update(
+        KafkaCredential view = viewOf(database, credential, password);
+        // The credential may be in effect, and its password cannot be shown again.
+        call.unknownOutcomeField("credential_id", view.credentialId());
+        call.unknownOutcomeField("username", view.username());
+        call.unknownOutcomeField("password", password);
+        var _ = databases.update(
                 database.getUuid(),
                 before -> {
                     requireSameOwner(call, database, before);
@@ -125,7 +131,9 @@ public final class CredentialEndpoints {
                         AuditAction.CREATE_KAFKA_CREDENTIAL,
                         credential.getId(),
                         credential.getLabel()));
-        return viewOf(updated, credential, password);
+        // A credential that a failover has lost could not be told from a deleted one.
+        store.confirm(seen);
+        return view;
     }
 
     private void delete(ApiCall call) {

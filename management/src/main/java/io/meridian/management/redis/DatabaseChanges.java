@@ -18,6 +18,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.PlacementRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -172,6 +173,8 @@ public final class DatabaseChanges {
             // The old tokens may no longer work, and a node without a token key cannot show these again.
             issued.tokens().standard().ifPresent(token -> call.unknownOutcomeField("rest_token", token));
             issued.tokens().readOnly().ifPresent(token -> call.unknownOutcomeField("read_only_rest_token", token));
+            Optional.ofNullable(DatabaseViews.furtherTokens(record, issued.tokens(), call.principal()))
+                    .ifPresent(further -> call.unknownOutcomeField("user_tokens", further));
             onIssue.accept(issued);
             call.audit(batch, record.getOwner(), AuditAction.RESET_PASSWORD, record.getUuid(), record.getLabel());
         });

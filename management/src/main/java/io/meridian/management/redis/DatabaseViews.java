@@ -87,8 +87,7 @@ public final class DatabaseViews {
     }
 
     /** The tokens that have no field here or in a {@link QueueUser}; null if the caller may see none. */
-    private static @Nullable Map<String, String> furtherTokens(
-            DatabaseRecord record, DatabaseTokens tokens, Principal caller) {
+    static @Nullable Map<String, String> furtherTokens(DatabaseRecord record, DatabaseTokens tokens, Principal caller) {
         if (tokens.byUser().isEmpty()) {
             return null;
         }

@@ -185,8 +185,9 @@ public final class DatabaseCommand implements Runnable {
                     out().println("UPSTASH_REDIS_REST_TOKEN=" + Terminal.printable(token.asText()));
                     out().println(DatabasePrinter.kafkaPassword(token.asText()));
                     out().println(DatabasePrinter.queueToken(id.toLowerCase(Locale.ROOT), token.asText()));
-                    out().flush();
                 }
+                DatabasePrinter.userTokens(api.lastError(), out());
+                out().flush();
                 throw failed;
             }
         }

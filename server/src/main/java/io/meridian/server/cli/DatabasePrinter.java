@@ -93,9 +93,7 @@ final class DatabasePrinter {
         out.println(Terminal.assignment(
                 "REDIS_URL",
                 database.path("redis_url").asText().replace("://", token.isEmpty() ? "://" : "://" + login)));
-        database.path("user_tokens")
-                .forEachEntry((user, userToken) ->
-                        out.println(Terminal.printable("# token of user " + user + ": " + userToken.asText())));
+        userTokens(database, out);
         String prefix = isReadOnly ? "read_only_" : "";
         if (database.path("requires_signature").asBoolean() && database.has(prefix + "signing_key")) {
             out.println(Terminal.assignment(
@@ -105,6 +103,13 @@ final class DatabasePrinter {
         }
         kafkaEnvironment(database, isReadOnly && !token.isEmpty() ? "default_ro" : "default", token, out);
         queueEnvironment(database, out, err);
+    }
+
+    /** Prints the tokens of an adopted database's further users as comments. */
+    static void userTokens(JsonNode database, PrintWriter out) {
+        database.path("user_tokens")
+                .forEachEntry((user, userToken) ->
+                        out.println(Terminal.printable("# token of user " + user + ": " + userToken.asText())));
     }
 
     /** The user name and password are also those for SASL. */

@@ -240,6 +240,43 @@ final class RevocationIT {
         }
     }
 
+    @Test
+    void anUnconfirmedCredentialOrRotationShowsEverySecretThatItHasIssued() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 1, 0, "")
+                .with("timeouts: {request: 2s}")
+                .with("management:\n  accounts: {alice: {key: alice-key}}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+            settled(() -> alice.post("/v2/api-key", "{'name':'first'}")).ok();
+            String uuid = new Tenants(cluster)
+                    .on("ap-1")
+                    .adopt("default", "alice", false)
+                    .getUuid();
+            cluster.kill("eu-1");
+
+            Answer credential = alice.post(
+                    "/v2/kafka/credential",
+                    "{'credential_name':'ci','cluster_id':'" + uuid + "','topic':'*','permissions':'ALL'}");
+            Answer rotation = alice.post("/v2/redis/reset-password/" + uuid, "");
+
+            assertThat(List.of(credential.status(), rotation.body().contains("user_tokens")))
+                    .containsExactly(504, true);
+            JsonNode listed = alice.get("/v2/kafka/credentials").ok().get(0);
+            assertThat(fieldOfUnknown(credential, "credential_id"))
+                    .isEqualTo(listed.get("credential_id").asText());
+            String reader = new ObjectMapper()
+                    .readTree(rotation.body())
+                    .at("/user_tokens/reader")
+                    .asText();
+            try (Client client = Client.open("ap-1", cluster.resp("ap-1"), 3, "reader", reader)) {
+                assertThat(client.run("ACL WHOAMI")).isEqualTo("reader");
+                assertThat(client.run("AUTH " + fieldOfUnknown(credential, "username") + " "
+                                + fieldOfUnknown(credential, "password")))
+                        .isEqualTo("OK");
+            }
+        }
+    }
+
     private static String fieldOfUnknown(Answer answer, String field) throws IOException {
         assertThat(answer.status()).isEqualTo(504);
         return new ObjectMapper().readTree(answer.body()).required(field).asText();
