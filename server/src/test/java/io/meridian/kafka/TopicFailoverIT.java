@@ -136,6 +136,49 @@ final class TopicFailoverIT {
         }
     }
 
+    @Test
+    void onlyTheRecordsOfCommittedTransactionsAreReplayedOnRequest() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            RelocatedTopic.create(cluster, "ap-1", Map.of());
+            try (KafkaProducer<String, String> producer = KafkaClients.of(cluster, "ap-1")
+                    .with("transactional.id", "payments")
+                    .producer()) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                send(producer, "first-half");
+                assertValues(cluster, "eu-1", List.of("first-half"));
+                cluster.cut("ap", "eu");
+                send(producer, "second-half");
+                producer.commitTransaction();
+                producer.beginTransaction();
+                send(producer, "aborted");
+                producer.abortTransaction();
+                producer.beginTransaction();
+                send(producer, "debit");
+                send(producer, "credit");
+                producer.commitTransaction();
+                producer.beginTransaction();
+                send(producer, "open");
+            }
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+            cluster.endCuts();
+            Await.until(
+                    "the old leader has rejoined",
+                    () -> cluster.isServing("ap-1")
+                            && operator.post("eu-1", "doctor").body().contains("set-aside"));
+            cluster.awaitServing();
+
+            assertThat(operator.runUntilIncomplete("ap-1", "replay-lost?run=2"))
+                    .contains("replayed 0 writes", "2 writes need --include transaction:", "payments");
+            operator.runUntilIncomplete("ap-1", "replay-lost?run=3&database=default&include=transaction");
+            assertValues(cluster, "eu-1", List.of("first-half", "debit", "credit"));
+            operator.runUntilIncomplete("ap-1", "replay-lost?run=4&database=default&include=partial-transaction");
+            assertValues(cluster, "eu-1", List.of("first-half", "debit", "credit", "second-half"));
+        }
+    }
+
     private static BatchBuilder batchOf(long millis, String... values) {
         BatchBuilder batch = new BatchBuilder(millis);
         Stream.of(values).map(Bytes::of).forEach(value -> batch.add(value, value, List.of()));

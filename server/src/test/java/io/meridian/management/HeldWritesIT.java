@@ -4,7 +4,13 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.meridian.control.operation.Operation.Request;
+import io.meridian.control.operation.Outcome;
 import io.meridian.control.records.RecordStore;
+import io.meridian.control.replay.ReplayOperation;
+import io.meridian.control.replay.SurvivingHistory;
+import io.meridian.proto.RestoreRecord;
+import io.meridian.server.node.Serving;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
@@ -15,9 +21,14 @@ import io.meridian.store.lost.LostFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,6 +57,8 @@ final class HeldWritesIT {
     private BackedUpDatabase late;
     private BackedUpDatabase interrupted;
     private BackedUpDatabase imported;
+    private BackedUpDatabase ordered;
+    private BackedUpDatabase overtaken;
 
     @BeforeAll
     void loseWrites(@TempDir Path folder) throws Exception {
@@ -62,9 +75,10 @@ final class HeldWritesIT {
         repaired.restore(repairedFrom);
         repaired.run("us-1", "SET after 1");
         for (BackedUpDatabase one :
-                List.of(restoredLater, restoredEarlier, rotated, twice, late, interrupted, imported)) {
+                List.of(restoredLater, restoredEarlier, rotated, twice, late, interrupted, imported, overtaken)) {
             one.run("us-1", "INCR n");
         }
+        ordered.run("us-1", "RPUSH l a", "RPUSH l b", "RPUSH l c", "RPUSH l d");
         flushed.run("us-1", "SET before 1", "MULTI", "FLUSHDB", "SET inside 1", "EXEC", "SWAPDB 0 1", "SET after 1");
         flushed.run("us-1", "SCRIPT FLUSH");
         scripted.run("us-1", "EVAL \"redis.call('incr', 'n') redis.call('flushall')\" 0");
@@ -95,6 +109,8 @@ final class HeldWritesIT {
         late = create("late");
         interrupted = create("interrupted");
         imported = create("imported");
+        ordered = create("ordered");
+        overtaken = create("overtaken");
         rotated = create("rotated");
         flushed = create("flushed");
         scripted = create("scripted");
@@ -235,6 +251,48 @@ final class HeldWritesIT {
         assertThat(done(interrupted, "&include=interrupted")).contains("replayed 1 writes");
         assertThat(interrupted.run("za-1", "GET n")).containsExactly("1");
         assertThat(inFlight.read()).isEmpty();
+    }
+
+    @Test
+    void laterWritesWaitForTheDecisionAboutAnInterruptedBatch() throws Exception {
+        new IdentityFile(lost, "in-flight").write(Map.of(Integer.toString(ordered.id()), "0 2"));
+        assertThat(incomplete(ordered, "")).contains("replayed 1 writes", "2 writes need --include after-pending");
+        assertThat(done(ordered, "&dry-run&include=after-pending")).contains("would replay 2 writes");
+
+        done(ordered, "&include=interrupted");
+        assertThat(ordered.run("za-1", "LRANGE l 0 -1")).containsExactly("[a, b, c, d]");
+    }
+
+    @Test
+    void theGroupRefusesABatchThatAnImportHasOvertaken() {
+        Serving node = cluster.node("us-1");
+        AtomicInteger checks = new AtomicInteger();
+        // The second look at the restores is the node's last check before it sends the batch.
+        IntFunction<Optional<RestoreRecord>> lastRestores = _ -> {
+            if (checks.incrementAndGet() == 2) {
+                overtaken.run("za-1", "MERIDIAN IMPORT-BEGIN 8 FLUSH", "MERIDIAN IMPORT-END 8");
+            }
+            return Optional.empty();
+        };
+        Request request = new Request(Map.of("run", List.of("1"), "database", List.of(overtaken.name())));
+        AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.inProgress(""));
+        try (ReplayOperation replay = new ReplayOperation(
+                lost.resolve("../..").normalize(),
+                node.store(),
+                node.router().catalog(),
+                node.router(),
+                node.metadata().moves(),
+                new SurvivingHistory(
+                        node.catalog().groups(), node.catalog().records(), lastRestores, InstantSource.system()))) {
+            Await.until(
+                    "the replay has ended",
+                    () -> outcome.updateAndGet(_ -> replay.execute(request)).state() != Outcome.State.UNDER_WAY);
+        }
+
+        assertThat(overtaken.run("za-1", "GET n")).containsExactly("(nil)");
+        assertThat(outcome.get().message()).contains("a restore or an import");
+        assertThat(incomplete(overtaken, "")).contains("other-restore");
+        assertThat(done(overtaken, "&include=other-restore")).contains("replayed 1 writes");
     }
 
     private String fileOf(BackedUpDatabase database, String suffix) throws IOException {

@@ -13,12 +13,15 @@ import io.meridian.router.Router;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.store.lost.LostWrite;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends lost writes to the groups' leaders and waits for the replies. Not thread-safe. */
 final class BatchSender {
@@ -28,6 +31,12 @@ final class BatchSender {
     private final Router router;
     private final InternalProposer proposer;
     private final boolean skipsRefused;
+
+    /** Checks that a batch may still go to a group, and returns the provenance that lets the group check it too. */
+    interface Guard {
+        @Nullable
+        Provenance check(Database database, String group) throws ReplayStoppedException;
+    }
 
     /**
      * @param skipsRefused whether a write that is rejected for lack of memory counts as failed instead of stopping
@@ -43,14 +52,15 @@ final class BatchSender {
      * Applies the first of these writes, and as many of the following ones as fit into its batch.
      *
      * @param writes all of one database
+     * @param guard called before each attempt
      * @param mayBeApplied receives the index of each write that was sent and not refused, even if this method throws
      * @return the replies of the leading writes that are done; at least one
      */
-    List<Reply> send(List<LostWrite> writes, IntConsumer mayBeApplied) throws ReplayStoppedException {
+    List<Reply> send(List<LostWrite> writes, Guard guard, IntConsumer mayBeApplied) throws ReplayStoppedException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
         try {
             while (true) {
-                List<Reply> replies = sendOnce(writes, mayBeApplied);
+                List<Reply> replies = sendOnce(writes, guard, mayBeApplied);
                 int done = 0;
                 while (done < replies.size() && refusalIn(replies.get(done)).isEmpty()) {
                     done++;
@@ -78,16 +88,13 @@ final class BatchSender {
         }
     }
 
-    private List<Reply> sendOnce(List<LostWrite> writes, IntConsumer mayBeApplied)
+    private List<Reply> sendOnce(List<LostWrite> writes, Guard guard, IntConsumer mayBeApplied)
             throws InterruptedException, TimeoutException, ReplayStoppedException {
         int database = writes.getFirst().database();
         Database definition = router.catalog()
                 .find(database)
                 .orElseThrow(() -> new ReplayStoppedException("database " + database + " has been deleted"));
         Layout layout = router.layouts().now(definition);
-        // With it, the group refuses the writes after a rotation that this node has not heard of.
-        Provenance provenance =
-                definition.isManaged() ? new Provenance(definition.tokenGeneration(), Provenance.NONE) : null;
         long memoryBytesMax = router.host().memoryBytesMax(database);
         ReplayBatch batch = new ReplayBatch();
         for (LostWrite write : writes) {
@@ -102,10 +109,15 @@ final class BatchSender {
                 break;
             }
         }
+        Map<String, @Nullable Provenance> provenances = new HashMap<>();
+        for (String group : batch.groups()) {
+            provenances.put(group, guard.check(definition, group));
+        }
         List<Reply> replies = new ArrayList<>();
         try {
             for (String group : batch.groups()) {
-                replies.addAll(proposer.run(group, commands -> batch.fill(commands, group, database, provenance)));
+                replies.addAll(
+                        proposer.run(group, commands -> batch.fill(commands, group, database, provenances.get(group))));
             }
         } catch (InterruptedException | TimeoutException | RuntimeException unanswered) {
             IntStream.range(0, batch.size()).forEach(mayBeApplied);
@@ -142,7 +154,7 @@ final class BatchSender {
                                 || failure.kind() == FailureKind.TRYAGAIN));
     }
 
-    /** Whether a restore or a rotation has begun during the replay; the next run holds the writes back. */
+    /** Whether a restore, an import or a rotation has begun during the replay; the next run holds the writes back. */
     private static boolean isOvertaken(Reply.Failure failure) {
         return failure.equals(Errors.DATABASE_RESTORING) || failure.equals(Errors.TOKEN_ROTATED);
     }

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
+import io.meridian.engine.entry.Provenance;
 import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
 import io.meridian.store.lost.InFlightWrites;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.store.lost.ReplayProgress;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which writes of one folder a replay holds back. Not thread-safe; its methods throw ControlException. */
 final class FolderHolds {
@@ -17,6 +21,9 @@ final class FolderHolds {
     private final CopyCheck copies;
     private final Catalog catalog;
     private final Map<Integer, Set<Hold>> byDatabase = new HashMap<>();
+    // By database and group, as of the check that found those holds.
+    private final Map<Integer, Map<String, LastLoads>> loads = new HashMap<>();
+    private final ReplayProgress progress;
     private final InFlightWrites inFlight;
     // By database, as of its first use, so that the count and the replay agree.
     private final Map<Integer, Set<Long>> interrupted = new HashMap<>();
@@ -27,7 +34,20 @@ final class FolderHolds {
         this.history = history.since(folder);
         this.copies = copies;
         this.catalog = catalog;
+        this.progress = folder.progress();
         this.inFlight = folder.inFlight();
+    }
+
+    LostFolder folder() {
+        return folder;
+    }
+
+    ReplayProgress progress() {
+        return progress;
+    }
+
+    SurvivingHistory.Since history() {
+        return history;
     }
 
     /** Records a barrier at a 1-based position among its database's writes. Pass all of them first, in order. */
@@ -68,8 +88,10 @@ final class FolderHolds {
     private Set<Hold> find(int id) {
         Set<Hold> holds = EnumSet.noneOf(Hold.class);
         catalog.find(id).ifPresent(database -> {
+            Map<String, LastLoads> now = history.lastLoadsOf(database);
+            loads.put(id, now);
             holds.addAll(history.recordedHolds(database));
-            if (history.hasOtherRestoreInGroup(database) || history.hasOtherImport(database)) {
+            if (history.hasOtherLoad(database, now)) {
                 holds.add(Hold.OTHER_RESTORE);
             }
             if (copies.isInDoubt(folder, database)) {
@@ -79,13 +101,24 @@ final class FolderHolds {
         return holds;
     }
 
-    /** Call before each batch. It stops a replay for which a new reason has come up. */
-    void beforeBatch(int id) throws ReplayStoppedException {
-        history.recordReplay();
-        for (Hold hold : catalog.find(id).map(history::recordedHolds).orElse(Set.of())) {
-            if (!byDatabase.getOrDefault(id, Set.of()).contains(hold)) {
+    /** A {@link BatchSender.Guard}: it stops a replay for which a new reason has come up. */
+    @Nullable
+    Provenance beforeBatch(Database database, String group) throws ReplayStoppedException {
+        history.recordReplay(database.id());
+        for (Hold hold : history.recordedHolds(database)) {
+            if (!byDatabase.getOrDefault(database.id(), Set.of()).contains(hold)) {
                 throw new ReplayStoppedException("the remaining writes are held back: " + hold.reason());
             }
         }
+        LastLoads checked = loads.getOrDefault(database.id(), Map.of()).get(group);
+        if (checked == null) {
+            throw new ReplayStoppedException("database " + database.name() + " has moved meanwhile");
+        }
+        // With it, the group refuses the writes after a rotation that this node has not heard of.
+        long generation = database.isManaged() ? database.tokenGeneration() : Provenance.NONE;
+        if (!history.lastLoadsIn(group, database).equals(checked)) {
+            throw new ReplayStoppedException("a restore or an import into " + database.name() + " has begun");
+        }
+        return database.isManaged() ? new Provenance(generation, Provenance.NONE) : null;
     }
 }

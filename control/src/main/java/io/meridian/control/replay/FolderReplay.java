@@ -16,6 +16,7 @@ import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWrite;
 import io.meridian.store.lost.ReplayProgress;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +27,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
- * One replay of one folder of lost writes. Not thread-safe.
+ * One replay of the selected databases in one folder of lost writes. Not thread-safe.
  *
  * <p>Progress is recorded in the folder after each batch. A batch that was applied but not recorded is resent by the
  * next run, and the group deduplicates its writes by their idempotency keys. Once those may have expired, the
@@ -41,6 +42,8 @@ final class FolderReplay {
     private final Selection selection;
     private final FolderHolds holds;
     private final ReplayProgress replayed;
+    // By database: the position after which its writes would overtake pending ones.
+    private final Map<Integer, Long> firstPending = new HashMap<>();
     private final Map<Integer, ReplayCounts> tallies = new TreeMap<>();
     // By database: the order of writes matters only within a database.
     private final Map<Integer, Pending> pending = new TreeMap<>();
@@ -55,7 +58,11 @@ final class FolderReplay {
      * @param included the reasons that hold nothing back
      */
     record Selection(
-            IntPredicate databases, boolean withWatched, boolean withSigned, boolean isAfterPipe, Set<Hold> included) {}
+            IntPredicate databases, boolean withWatched, boolean withSigned, boolean isAfterPipe, Set<Hold> included) {
+        Selection of(IntPredicate others) {
+            return new Selection(others, withWatched, withSigned, isAfterPipe, included);
+        }
+    }
 
     /**
      * A write and its 1-based positions.
@@ -85,13 +92,17 @@ final class FolderReplay {
 
     /**
      * Reads the whole folder and counts the pending writes, so that a corrupt file is found before anything is changed.
+     *
+     * @param waiting the databases for which an older folder has writes that this run does not replay
      */
-    FolderReplay(LostFolder folder, CommandTable commands, Selection selection, FolderHolds holds) throws IOException {
-        this.folder = folder;
+    FolderReplay(FolderHolds holds, CommandTable commands, Selection selection, Set<Integer> waiting)
+            throws IOException {
+        this.folder = holds.folder();
         this.commands = commands;
         this.selection = selection;
         this.holds = holds;
-        this.replayed = folder.progress();
+        this.replayed = holds.progress();
+        waiting.forEach(database -> firstPending.put(database, 0L));
         Numbering first = new Numbering();
         folder.read(commands, (write, _) -> {
             Numbered one = first.next(write);
@@ -106,6 +117,10 @@ final class FolderReplay {
 
     LostFolder folder() {
         return folder;
+    }
+
+    Instant firstWriteOf(int database) {
+        return Instant.ofEpochMilli(holds.history().firstWriteMillis(database));
     }
 
     /** By database id. */
@@ -138,7 +153,11 @@ final class FolderReplay {
             tally.held++;
             countCommands(write, isManual(write) ? tally.manualCommands : tally.heldCommands);
             if (!isManual(write)) {
-                holdsOf(one).forEach(hold -> tally.holds.merge(hold, 1L, Long::sum));
+                Set<Hold> reasons = holdsOf(one);
+                reasons.forEach(hold -> tally.holds.merge(hold, 1L, Long::sum));
+                if (reasons.contains(Hold.INTERRUPTED)) {
+                    firstPending.putIfAbsent(write.database(), one.position());
+                }
             }
         } else if (write.isSigned()) {
             tally.signed++;
@@ -159,7 +178,17 @@ final class FolderReplay {
 
     private Set<Hold> holdsOf(Numbered one) {
         Set<Hold> all = holds.of(one.write().database(), one.position());
+        switch (one.write().commit()) {
+            case NONE -> {}
+            case WHOLE -> all.add(Hold.TRANSACTION);
+            case PARTIAL -> all.add(Hold.PARTIAL_TRANSACTION);
+        }
         all.removeAll(selection.included());
+        if (one.position() > firstPending.getOrDefault(one.write().database(), Long.MAX_VALUE)
+                && !all.contains(Hold.INTERRUPTED)
+                && !selection.included().contains(Hold.AFTER_PENDING)) {
+            all.add(Hold.AFTER_PENDING);
+        }
         return all;
     }
 
@@ -260,10 +289,11 @@ final class FolderReplay {
     private void send(Pending own, BatchSender sender, Set<Long> inDoubt, Runnable progress)
             throws ReplayStoppedException {
         while (!own.writes.isEmpty()) {
-            holds.beforeBatch(own.writes.getFirst().write().database());
             List<Long> positions = own.writes.stream().map(Numbered::position).toList();
             List<Reply> replies = sender.send(
-                    own.writes.stream().map(Numbered::write).toList(), index -> inDoubt.add(positions.get(index)));
+                    own.writes.stream().map(Numbered::write).toList(),
+                    holds::beforeBatch,
+                    index -> inDoubt.add(positions.get(index)));
             for (Reply reply : replies) {
                 Numbered done = own.writes.removeFirst();
                 ReplayCounts tally = tallyOf(done.write());

@@ -12,7 +12,11 @@ enum Hold {
     OTHER_RESTORE("the database may have had a restore or an import on only one side of the failover"),
     ROTATED("the database's token may have been rotated since, so review them first"),
     MOVED("a move may have copied them, and the record of its switch is gone"),
+    TRANSACTION("they are records of committed Kafka transactions, whose application may have repeated them"),
+    PARTIAL_TRANSACTION("they are the last records of committed Kafka transactions, whose first ones may be missing"),
     INTERRUPTED("an interrupted replay may have applied them, too long ago for duplicates to be recognized"),
+    AFTER_PENDING("they follow writes that are not replayed yet, in an interrupted batch or an older folder"),
+    BEFORE_REPLAYED("they are older than writes of another folder that have been replayed"),
     REPLAYED_ELSEWHERE("another node began to replay them too long ago for duplicates to be recognized");
 
     private final String reason;

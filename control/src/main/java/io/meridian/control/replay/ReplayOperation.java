@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -130,27 +131,14 @@ public final class ReplayOperation implements Operation, AutoCloseable {
 
     private Outcome run(
             Request request, Optional<String> only, FolderReplay.Selection requested, Consumer<Outcome> progress) {
-        List<FolderReplay> folders = new ArrayList<>();
+        List<FolderReplay> folders;
         List<String> warnings = new ArrayList<>();
         // The node that kept the writes has been away, and may not know which databases still exist.
         var _ = catalog.refresh().join();
         Set<Integer> gone = new TreeSet<>();
-        FolderReplay.Selection selection = new FolderReplay.Selection(
-                existing(requested.databases(), gone),
-                requested.withWatched(),
-                requested.withSigned(),
-                requested.isAfterPipe(),
-                requested.included());
+        FolderReplay.Selection selection = requested.of(existing(requested.databases(), gone));
         try {
-            for (LostFolder folder : LostFolder.allIn(store)) {
-                if (only.map(folder.name()::equals).orElse(true)) {
-                    history.sync();
-                    outcomes.check(folder).ifPresent(warnings::add);
-                    copies.check(folder, selection.databases());
-                    FolderHolds holds = new FolderHolds(folder, history, copies, catalog);
-                    folders.add(new FolderReplay(folder, router.commands(), selection, holds));
-                }
-            }
+            folders = plan(folder -> only.map(folder.name()::equals).orElse(true), selection, warnings);
         } catch (IOException unusable) {
             return Outcome.refused("nothing was replayed: " + FileErrors.text(unusable));
         } catch (ControlException unanswered) {
@@ -212,6 +200,32 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                 folders,
                 warnings,
                 false);
+    }
+
+    private List<FolderReplay> plan(
+            Predicate<LostFolder> isSelected, FolderReplay.Selection selection, List<String> warnings)
+            throws IOException, InterruptedException {
+        List<FolderHolds> all = new ArrayList<>();
+        for (LostFolder folder : LostFolder.allIn(store)) {
+            if (isSelected.test(folder)) {
+                history.sync();
+                outcomes.check(folder).ifPresent(warnings::add);
+                copies.check(folder, selection.databases());
+                all.add(new FolderHolds(folder, history, copies, catalog));
+            } else if (!selection.included().contains(Hold.AFTER_PENDING)) {
+                // It may have older writes. A damaged folder must not prevent the replay of another one.
+                try {
+                    if (!folder.areOutcomesChecked()) {
+                        var _ = outcomes.check(folder);
+                    }
+                    folder.read(router.commands(), (_, _) -> {});
+                    all.add(new FolderHolds(folder, history, copies, catalog));
+                } catch (IOException unreadable) {
+                    warnings.add(folder.name() + " may have older writes: " + FileErrors.text(unreadable));
+                }
+            }
+        }
+        return new ReplayOrder(all).plan(router.commands(), selection, isSelected);
     }
 
     /** What the summary says about the writes that were not applied; empty if there are none. */
@@ -281,7 +295,8 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                         tally.skipped,
                         tally.held);
                 if (isDryRun && tally.due > 0) {
-                    lines.add(database + ": " + listOf(tally.commands));
+                    lines.add(
+                            database + ": " + listOf(tally.commands) + "; first written at " + folder.firstWriteOf(id));
                 } else if (tally.errors > 0) {
                     lines.add(database + ": the first error was at " + tally.firstError);
                 }
@@ -316,7 +331,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         }
         long refused = sum(folders, tally -> tally.refused);
         if (refused > 0) {
-            lines.add(refused + " writes are skipped: the old group had refused them");
+            lines.add(refused + " writes are skipped: the old group had refused them, or not committed them");
         }
         lines.addAll(warnings);
         lines.add(summary);

@@ -6,18 +6,8 @@ import io.meridian.control.common.GroupCalls;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
-import io.meridian.engine.Args;
-import io.meridian.engine.ByteReader;
-import io.meridian.engine.Bytes;
-import io.meridian.engine.Errors;
-import io.meridian.engine.Reply;
-import io.meridian.engine.database.OpenDatabases;
-import io.meridian.engine.database.RestoreLock;
-import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.metadata.Database;
 import io.meridian.proto.RestoreRecord;
-import io.meridian.router.route.GroupRoute;
-import io.meridian.router.route.InternalProposer;
 import io.meridian.store.lost.Baseline;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostMoves;
@@ -26,6 +16,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,12 +25,15 @@ import java.util.function.IntFunction;
 
 /**
  * Finds what has happened to a database since its lost writes, and rules out their replay: a restore, an import, a
- * token rotation, or a replay at another node. None of that needs more than feature level 3. Its methods throw
+ * token rotation, or the replay of another folder. None of that needs more than feature level 3. Its methods throw
  * ControlException.
  */
 public final class SurvivingHistory {
     /** Followed by a failover and a folder. The value is the time of that folder's first replay. */
     private static final String PREFIX = "replays/";
+
+    /** Followed by a database id. The value is the time and the failover of its newest replayed folder. */
+    private static final String NEWEST = "replayed-newest/";
 
     /** Half of the hour for which a database keeps idempotency keys at least; the rest allows for clock skew. */
     private static final Duration DEDUPLICATED = Duration.ofMinutes(30);
@@ -116,17 +110,29 @@ public final class SurvivingHistory {
     final class Since {
         private final String folder;
         private final Map<Integer, Baseline> baselines;
+        private final long writtenMillis;
         // The same in the folders of all replicas of a group.
         private final Optional<LostMoves> origin;
 
         private Since(LostFolder lost) throws IOException {
             this.folder = lost.name();
             this.baselines = lost.baselines();
+            this.writtenMillis = lost.writtenMillis();
             this.origin = lost.moves().values().stream().findAny();
         }
 
         Baseline baselineOf(int database) {
             return baselines.getOrDefault(database, Baseline.UNKNOWN);
+        }
+
+        Set<Integer> databases() {
+            return baselines.keySet();
+        }
+
+        /** The time of a database's first lost write, or if that is unknown, the time at which it was saved. */
+        long firstWriteMillis(int database) {
+            long millis = baselineOf(database).firstWriteMillis();
+            return millis == 0 ? writtenMillis : millis;
         }
 
         /** The holds that this node's records show. Does not block. */
@@ -143,6 +149,16 @@ public final class SurvivingHistory {
                             restore.getState() != RestoreRecord.State.FAILED && restore.getId() != then.restoreId())
                     .isPresent()) {
                 holds.add(Hold.OTHER_RESTORE);
+            }
+            if (origin.flatMap(lost -> groups.route(lost.group()))
+                    .filter(route -> !route.view().hasIncarnation(then.incarnation()))
+                    .isPresent()) {
+                holds.add(Hold.OTHER_RESTORE);
+            }
+            if (compareWithNewest(
+                            database.id(), records.get(NEWEST + database.id()).map(StoredRecord::value))
+                    < 0) {
+                holds.add(Hold.BEFORE_REPLAYED);
             }
             if (records.stream(prefix()).anyMatch(this::isOldReplayElsewhere)
                     || bitsOf(records.get(DELETED).map(StoredRecord::value)).get(bitOf(prefix()))) {
@@ -164,42 +180,29 @@ public final class SurvivingHistory {
             return Math.abs(clock.millis() - sentMillis) <= DEDUPLICATED.toMillis();
         }
 
-        /** Whether the database's main group has an import that the old replica did not have as its last. */
-        boolean hasOtherImport(Database database) {
-            String main = groups.layoutOf(database).main();
-            InternalProposer.Result status =
-                    groups.read(main, OpenDatabases.SYSTEM_ID, RestoreCommands.statusLine(database.id()));
-            if (status.reply() instanceof Reply.Failure failure
-                    && (failure.equals(Errors.DATABASE_DELETED)
-                            || failure.equals(Errors.DATABASE_NOT_OPEN)
-                            || !groups.hasLevel(main))) {
-                return false;
-            }
-            long id = RestoreCommands.importIdIn(GroupCalls.bulkOf(status));
-            return id != 0 && id != baselineOf(database.id()).importId();
+        /** The last restore and import in each of a database's groups. Blocks. */
+        Map<String, LastLoads> lastLoadsOf(Database database) {
+            Map<String, LastLoads> all = new HashMap<>();
+            groups.layoutOf(database).groups().forEach(group -> all.put(group, lastLoadsIn(group, database)));
+            return all;
         }
 
-        /** Whether the group that lost the writes has been restored, or has another last restore of the database. */
-        boolean hasOtherRestoreInGroup(Database database) {
-            GroupRoute route =
-                    origin.map(LostMoves::group).flatMap(groups::route).orElse(null);
-            if (route == null) {
-                return false;
-            }
+        LastLoads lastLoadsIn(String group, Database database) {
+            return LastLoads.read(groups, group, database.id());
+        }
+
+        /** Whether the main group's last import, or the old group's last restore, is not that of the old replica. */
+        boolean hasOtherLoad(Database database, Map<String, LastLoads> now) {
             Baseline then = baselineOf(database.id());
-            if (!route.view().hasIncarnation(then.incarnation())) {
-                return true;
-            }
-            if (!database.isManaged() || !groups.layoutOf(database).has(route.name())) {
-                return false;
-            }
-            Args status = RestoreCommands.statusLine(database.id());
-            Bytes lock = GroupCalls.bulkOf(groups.read(route.name(), OpenDatabases.SYSTEM_ID, status));
-            return RestoreLock.readFrom(new ByteReader(lock)).id() != then.restoreId();
+            LastLoads main = now.get(groups.layoutOf(database).main());
+            LastLoads old = origin.map(lost -> now.get(lost.group())).orElse(null);
+            return main == null
+                    || (main.importId() != 0 && main.importId() != then.importId())
+                    || (old != null && database.isManaged() && old.restoreId() != then.restoreId());
         }
 
-        /** Tells the other nodes that the folder is being replayed. */
-        void recordReplay() {
+        /** Tells the other nodes that a database's writes in the folder are being replayed. */
+        void recordReplay(int database) {
             String key = prefix() + folder;
             if (hasRecords() && records.get(key).isEmpty()) {
                 records.change(batch -> {
@@ -207,6 +210,23 @@ public final class SurvivingHistory {
                     batch.put(key, ByteString.copyFromUtf8(Long.toString(clock.millis())));
                 });
             }
+            String newest = NEWEST + database;
+            if (hasRecords() && compareWithNewest(database, records.get(newest).map(StoredRecord::value)) > 0) {
+                records.change(batch -> {
+                    if (compareWithNewest(database, batch.get(newest)) > 0) {
+                        batch.put(newest, ByteString.copyFromUtf8(firstWriteMillis(database) + " " + prefix()));
+                    }
+                });
+            }
+        }
+
+        /** Positive if the folder's writes are newer than all replayed ones, and 0 if they are of the same failover. */
+        private int compareWithNewest(int database, Optional<ByteString> newest) {
+            return newest.map(value -> value.toStringUtf8().split(" ", 2))
+                    .map(fields -> fields[1].equals(prefix())
+                            ? 0
+                            : Long.compare(firstWriteMillis(database), Long.parseLong(fields[0])))
+                    .orElse(1);
         }
 
         private String prefix() {

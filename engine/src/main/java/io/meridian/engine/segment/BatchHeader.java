@@ -130,6 +130,18 @@ public record BatchHeader(Bytes bytes) {
         return Bytes.of(copy);
     }
 
+    /** A copy of a whole batch that belongs to no transaction and no producer. */
+    public static Bytes withoutTransaction(Bytes batch) {
+        byte[] copy = batch.toArray();
+        ByteBuffer fields = ByteBuffer.wrap(copy);
+        fields.putShort(ATTRIBUTES_AT, (short) (fields.getShort(ATTRIBUTES_AT) & ~TRANSACTIONAL))
+                .putLong(PRODUCER_ID_AT, NO_PRODUCER)
+                .putShort(PRODUCER_EPOCH_AT, (short) -1)
+                .putInt(BASE_SEQUENCE_AT, -1);
+        setChecksum(copy, batch.slice(BYTES, batch.length()));
+        return Bytes.of(copy);
+    }
+
     /** Sets the checksum of the header at the start of an array. */
     static void setChecksum(byte[] header, Bytes records) {
         ByteBuffer.wrap(header).putInt(CHECKSUM_AT, checksumOf(header, records));

@@ -53,6 +53,15 @@ public final class OpenTransactions {
         return isNew;
     }
 
+    /** Whether a producer owns its transactional id, and has appended records in its open transaction. */
+    public boolean hasRecords(String transactionalId, ProducerEpoch producer) {
+        return tables.find(Transaction.TABLE, Key.of(transactionalId))
+                        .filter(found -> found.owner().producer().equals(producer))
+                        .isPresent()
+                && tables.rows(TopicTables.TRANSACTION_PARTITIONS, Key.of(producer.producerId()))
+                        .anyMatch(row -> row.value() != NO_RECORDS);
+    }
+
     /** Checks that a producer's batch is transactional exactly if the partition is in its transaction. */
     void check(PartitionLog log, BatchHeader batch) {
         boolean isAdded = tables.find(TopicTables.TRANSACTION_PARTITIONS, keyOf(batch.producerId(), log))

@@ -10,9 +10,15 @@ package io.meridian.store.lost;
  * @param writesBeforeRestore how many of the database's writes precede the last step of a restore in the old log; -1
  *     if there is no such step, or if {@code restoreId} accounts for it
  * @param importId that of the last import; 0 for none, or if it is unknown
+ * @param firstWriteMillis the group time of the first lost write, by which folders are ordered; 0 if it is unknown
  */
 public record Baseline(
-        long incarnation, long restoreId, long tokenGeneration, long writesBeforeRestore, long importId) {
+        long incarnation,
+        long restoreId,
+        long tokenGeneration,
+        long writesBeforeRestore,
+        long importId,
+        long firstWriteMillis) {
     /** Differs from the state of every database that has ever had a restore, an import or a rotation. */
-    public static final Baseline UNKNOWN = new Baseline(0, 0, 0, -1, 0);
+    public static final Baseline UNKNOWN = new Baseline(0, 0, 0, -1, 0, 0);
 }

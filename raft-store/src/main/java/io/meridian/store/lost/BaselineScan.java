@@ -7,6 +7,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.CommandCodec;
+import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.store.log.SegmentLog;
@@ -29,6 +30,7 @@ final class BaselineScan {
     private final Map<Integer, Long> lastRestoreIndexes = new HashMap<>();
     private final Map<Integer, Found> found = new TreeMap<>();
     private final BitSet flushing = new BitSet();
+    private final Path logFolder;
     private int next;
 
     private static final class Found {
@@ -37,11 +39,13 @@ final class BaselineScan {
         long importId;
         long tokenGeneration = Long.MAX_VALUE;
         long writesBeforeRestore;
+        long firstIndex = Long.MAX_VALUE;
+        long firstWriteMillis;
     }
 
     /** Reads the log of the old replica in this directory, if there is one. */
     BaselineScan(Path replica, CommandTable commands) {
-        Path logFolder = replica.resolve("log");
+        this.logFolder = replica.resolve("log");
         if (!Files.exists(logFolder.resolve(SegmentLog.MANIFEST))) {
             return;
         }
@@ -68,6 +72,7 @@ final class BaselineScan {
         if (generation != Provenance.NONE && outcome.filter(Outcome::isRefused).isEmpty()) {
             own.tokenGeneration = Math.min(own.tokenGeneration, generation);
         }
+        own.firstIndex = Math.min(own.firstIndex, index);
         own.writesBeforeRestore += index <= lastRestoreIndexes.getOrDefault(database, -1L) ? 1 : 0;
         flushing.set(next, outcome.filter(Outcome::hasBarrier).isPresent());
         next = Math.incrementExact(next);
@@ -84,7 +89,24 @@ final class BaselineScan {
         return found;
     }
 
+    private void findTimes() {
+        if (!Files.exists(logFolder.resolve(SegmentLog.MANIFEST))) {
+            return;
+        }
+        try (SegmentLog log = SegmentLog.open(logFolder, _ -> {})) {
+            for (Found own : found.values()) {
+                own.firstWriteMillis = log.read(own.firstIndex)
+                        .map(record -> EntryReader.open(LogScan.entryOf(record)).epochMillis())
+                        .orElse(0L);
+            }
+        } catch (IOException | RuntimeException unreadable) {
+            LOG.warn("the times of the lost writes cannot be read from {}", logFolder, unreadable);
+        }
+    }
+
+    /** Call it when nothing else has the old replica's log open. */
     Baselines finish() {
+        findTimes();
         Map<Integer, Baseline> all = new TreeMap<>();
         found.forEach((database, own) -> {
             // A restore before the first lost write may be lost or not; without the old state, it counts as lost.
@@ -98,7 +120,8 @@ final class BaselineScan {
                             own.restoreId,
                             generation,
                             isRestored ? own.writesBeforeRestore : -1,
-                            own.importId));
+                            own.importId,
+                            own.firstWriteMillis));
         });
         return new Baselines(all, flushing);
     }

@@ -36,7 +36,7 @@ record Baselines(Map<Integer, Baseline> byDatabase, BitSet flushing) {
                             .toArray();
                     all.put(
                             Integer.parseInt(name),
-                            new Baseline(fields[0], fields[1], fields[2], fields[3], fields[4]));
+                            new Baseline(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5]));
                 }
             });
             return Optional.of(new Baselines(all, Refusals.decoded(values.getOrDefault(FLUSHING, ""))));
@@ -50,7 +50,7 @@ record Baselines(Map<Integer, Baseline> byDatabase, BitSet flushing) {
         byDatabase.forEach((database, one) -> values.put(
                 database.toString(),
                 one.incarnation() + " " + one.restoreId() + " " + one.tokenGeneration() + " "
-                        + one.writesBeforeRestore() + " " + one.importId()));
+                        + one.writesBeforeRestore() + " " + one.importId() + " " + one.firstWriteMillis()));
         new IdentityFile(folder, NAME).write(values);
     }
 

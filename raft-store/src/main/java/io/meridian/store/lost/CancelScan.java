@@ -95,6 +95,6 @@ final class CancelScan {
                 all.add(new Refusals.Canceled(candidate.command, cancels, candidate.untraced));
             }
         }
-        return new Refusals(found.refused(), found.loads(), all, found.unknown(), found.whyUnknown());
+        return new Refusals(found.refused(), found.loads(), all, found.commits(), found.unknown(), found.whyUnknown());
     }
 }

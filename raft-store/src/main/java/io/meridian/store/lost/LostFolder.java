@@ -53,20 +53,13 @@ public record LostFolder(Path path) {
         return store.resolve("lost");
     }
 
-    /** The folders of a store, oldest first, since a later one may have newer writes to the same keys. */
+    /** The folders of a store, in the order in which they were written. */
     public static List<LostFolder> allIn(Path store) throws IOException {
         Map<String, LostFolder> byAge = new TreeMap<>();
         for (Path path : list(parentIn(store))) {
             LostFolder folder = new LostFolder(path);
-            List<Path> files = Files.isDirectory(path) ? folder.files() : List.of();
-            if (!files.isEmpty()) {
-                byAge.put(
-                        "%020d %s"
-                                .formatted(
-                                        Files.getLastModifiedTime(files.getFirst())
-                                                .toMillis(),
-                                        folder.name()),
-                        folder);
+            if (Files.isDirectory(path) && !folder.files().isEmpty()) {
+                byAge.put("%020d %s".formatted(folder.writtenMillis(), folder.name()), folder);
             }
         }
         return List.copyOf(byAge.values());
@@ -112,6 +105,11 @@ public record LostFolder(Path path) {
      */
     public boolean isRespOnly() {
         return !Files.exists(path.resolve(WritesFile.NAME));
+    }
+
+    /** When the node saved the writes. */
+    public long writtenMillis() throws IOException {
+        return Files.getLastModifiedTime(files().getFirst()).toMillis();
     }
 
     private List<Path> files() throws IOException {
@@ -300,18 +298,28 @@ public record LostFolder(Path path) {
 
     private Findings scan(CommandTable commands, LongPredicate hasMemory) throws IOException {
         BaselineScan baselines = new BaselineScan(path.resolve(REPLICA), commands);
+        Refusals refusals;
         try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
             RefusalScan scan = new RefusalScan();
             CancelScan cancels = new CancelScan();
-            this.<IOException>readLogged(commands, (write, _) -> cancels.preview(write));
+            TransactionScan transactions = new TransactionScan();
+            this.<IOException>readLogged(commands, (write, _) -> {
+                cancels.preview(write);
+                transactions.preview(write);
+            });
             this.<IOException>readLogged(commands, (write, index) -> {
+                if (transactions.needsState()) {
+                    transactions.begin(replica.stateBefore(index));
+                }
                 Optional<Outcome> outcome = replica.outcomeOf(write, index);
                 scan.add(write, outcome);
                 cancels.add(write, outcome);
+                transactions.add(write, outcome);
                 baselines.add(write, index, outcome, replica.state());
             });
-            return new Findings(cancels.addTo(scan.finish(replica.whyUnknown())), baselines.finish());
+            refusals = transactions.addTo(cancels.addTo(scan.finish(replica.whyUnknown())));
         }
+        return new Findings(refusals, baselines.finish());
     }
 
     private void save(Findings found, CommandTable commands) throws IOException {

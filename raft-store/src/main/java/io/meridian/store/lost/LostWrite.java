@@ -15,6 +15,7 @@ import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.queue.LostOperations;
 import io.meridian.engine.family.topic.LostTopicOperations;
+import io.meridian.engine.family.topic.LostTransactions;
 import io.meridian.engine.report.ReportRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,14 +34,24 @@ import java.util.stream.Stream;
  * @param isTransaction false for a single command
  * @param found what a check has found beyond the declarations of its commands; see {@link #replay}
  */
-public record LostWrite(Id id, Bytes item, int database, Transaction content, boolean isTransaction, Replay found) {
+public record LostWrite(
+        Id id, Bytes item, int database, Transaction content, boolean isTransaction, Replay found, Commit commit) {
     private static final String ERASED = "erased";
 
     /** Starts the argument of the ECHO that stands for an internal barrier, which no version may ever replay. */
     private static final String BARRIER = "barrier: ";
 
     LostWrite(Id id, Bytes item, int database, Transaction content, boolean isTransaction) {
-        this(id, item, database, content, isTransaction, Replay.REPLAYED);
+        this(id, item, database, content, isTransaction, Replay.REPLAYED, Commit.NONE);
+    }
+
+    /** Whether a write has records of a committed Kafka transaction. */
+    public enum Commit {
+        NONE,
+        /** All of the transaction's records are in the folder. */
+        WHOLE,
+        /** The transaction may have earlier records, which the failover has aborted or the folder lacks. */
+        PARTIAL
     }
 
     /** The origin and sequence of a write's batch, and its position in that batch. */
@@ -94,25 +105,33 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
     }
 
     private static Replay replayOf(Args line, CommandTable table) {
-        return table.requireAgain(line).spec().replayOf(line);
+        // The batches of a transaction that is known to have committed are no longer transactional.
+        return LostTransactions.batchIn(line).isPresent()
+                ? Replay.MANUAL
+                : table.requireAgain(line).spec().replayOf(line);
     }
 
     /** The same write with a finding, unless it has a stricter one. */
     LostWrite finding(Replay more) {
-        return new LostWrite(id, item, database, content, isTransaction, Collections.max(List.of(found, more)));
+        return new LostWrite(id, item, database, content, isTransaction, Collections.max(List.of(found, more)), commit);
+    }
+
+    LostWrite committed(Commit how) {
+        return new LostWrite(id, item, database, content, isTransaction, found, how);
     }
 
     /** The same write with other commands. */
     LostWrite with(List<Transaction.Step> steps) {
         Transaction changed = new Transaction(content.watches(), steps, content.idempotencyKey());
-        return new LostWrite(id, item, database, changed, isTransaction, found);
+        return new LostWrite(id, item, database, changed, isTransaction, found, commit);
     }
 
-    /** The write without its ignored commands; if it had no others, it is {@link Replay#IGNORED} itself. */
+    /** The write without its ignored commands, unless it is reported whole; if it had no others, it is {@link Replay#IGNORED} itself. */
     LostWrite withoutIgnored(CommandTable table) {
         List<Transaction.Step> steps = new ArrayList<>(content.commands());
-        if (!steps.removeIf(step ->
-                step instanceof Transaction.Queued command && replayOf(command.args(), table) == Replay.IGNORED)) {
+        if (found == Replay.MANUAL
+                || !steps.removeIf(step -> step instanceof Transaction.Queued command
+                        && replayOf(command.args(), table) == Replay.IGNORED)) {
             return this;
         }
         LostWrite rest = with(steps);

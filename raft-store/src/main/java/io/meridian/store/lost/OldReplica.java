@@ -56,9 +56,26 @@ final class OldReplica implements Closeable {
 
     /** A write's outcome; call it in log order. Empty if it cannot be found; see {@link #whyUnknown}. */
     Optional<Outcome> outcomeOf(LostWrite write, long index) throws InterruptedIOException {
+        advance(index, index);
+        return Optional.ofNullable(outcomes.get(write.id()));
+    }
+
+    /** The state just before an entry; empty if it is unknown. Call it before {@link #outcomeOf}. */
+    Optional<GroupState> stateBefore(long index) throws InterruptedIOException {
+        advance(index, index - 1);
+        return state().filter(_ -> nextIndex == index);
+    }
+
+    private void advance(long firstLost, long index) throws InterruptedIOException {
         if (!hasStopped) {
             try {
-                applyUpTo(index);
+                if (log == null) {
+                    log = openLog();
+                }
+                if (state == null) {
+                    state = load(log.firstIndex(), firstLost);
+                }
+                applyUpTo(log, state, index);
             } catch (IOException | RuntimeException | VirtualMachineError failed) {
                 state = null;
                 outcomes.clear();
@@ -69,7 +86,6 @@ final class OldReplica implements Closeable {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the node is stopping");
         }
-        return Optional.ofNullable(outcomes.get(write.id()));
     }
 
     /** The state after the log's last entry. Call it instead of {@link #outcomeOf}. */
@@ -77,7 +93,7 @@ final class OldReplica implements Closeable {
         log = openLog();
         GroupState last = load(log.firstIndex(), Long.MAX_VALUE);
         state = last;
-        applyUpTo(log.lastIndex());
+        applyUpTo(log, last, log.lastIndex());
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the node is stopping");
         }
@@ -141,18 +157,12 @@ final class OldReplica implements Closeable {
                 .resolve(SNAPSHOT_FILE);
     }
 
-    private void applyUpTo(long index) throws IOException {
-        if (log == null) {
-            log = openLog();
-        }
-        if (state == null) {
-            state = load(log.firstIndex(), index);
-        }
+    private void applyUpTo(SegmentLog entries, GroupState to, long index) throws IOException {
         for (; nextIndex <= index && !Thread.currentThread().isInterrupted(); nextIndex++) {
-            LogRecord record = log.read(nextIndex)
+            LogRecord record = entries.read(nextIndex)
                     .orElseThrow(() -> new IOException("the old replica's log lacks entry " + nextIndex));
             if (!record.isRaftInternal()) {
-                apply(state, record);
+                apply(to, record);
             }
         }
     }

@@ -76,7 +76,7 @@ final class RefusalScan {
                 calls.forEach(refused::set);
             }
         });
-        return new Refusals(refused, loads, List.of(), unknown, unknown == 0 ? "" : whyUnknown);
+        return new Refusals(refused, loads, List.of(), Commits.none(), unknown, unknown == 0 ? "" : whyUnknown);
     }
 
     private void recordScript(LostWrite write, Transaction.Queued command, boolean isUnknown) {

@@ -21,13 +21,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The commands of a folder that the old group refused. Commands are numbered from 0, across all writes of the folder.
+ * The commands of a folder that the old group refused, or did not commit. Commands are numbered from 0, across all writes of the folder.
  *
  * @param loads the refused EVALs whose script a later EVALSHA needs
  * @param canceled the writes whose messages were canceled afterwards, and the cancels that could not be traced
+ * @param commits the batches of Kafka transactions that were committed
  * @param unknown the number of writes whose outcome was not found
  */
-record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unknown, String whyUnknown) {
+record Refusals(
+        BitSet refused, BitSet loads, List<Canceled> canceled, Commits commits, long unknown, String whyUnknown) {
     static final String NAME = "refused";
     private static final Transaction.Step PLACEHOLDER =
             new Transaction.Refused(new Reply.Failure("ERR this command was refused before a fail-over"));
@@ -63,6 +65,8 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
                     decoded(values.getOrDefault("refused", "")),
                     decoded(values.getOrDefault("loads", "")),
                     decodedCancels(values.getOrDefault("canceled", "")),
+                    new Commits(
+                            decoded(values.getOrDefault("committed", "")), decoded(values.getOrDefault("partial", ""))),
                     Long.parseLong(values.getOrDefault("unknown", "0")),
                     values.getOrDefault("why", "")));
         } catch (StoreException damaged) {
@@ -79,6 +83,10 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
                         encoded(loads),
                         "canceled",
                         encodedCancels(),
+                        "committed",
+                        encoded(commits.whole()),
+                        "partial",
+                        encoded(commits.partial()),
                         "unknown",
                         Long.toString(unknown),
                         "why",
@@ -100,7 +108,7 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
 
     /** The same findings, with another reason why some outcomes are unknown. */
     Refusals because(String why) {
-        return new Refusals(refused, loads, canceled, unknown, why);
+        return new Refusals(refused, loads, canceled, commits, unknown, why);
     }
 
     /** How many canceled messages no lost write is known to have published. */
@@ -129,7 +137,8 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
             next[0] += write.commands().size();
             List<Args> own = added.getOrDefault(first, List.of());
             boolean isIntact = refused.get(first, next[0]).isEmpty() && own.isEmpty();
-            return isIntact ? write : remainderOf(write, first, own);
+            LostWrite committed = commits.applyTo(write, first);
+            return isIntact ? committed : remainderOf(committed, first, own);
         };
     }
 
@@ -162,6 +171,8 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
                 write.item(),
                 write.database(),
                 new Transaction(original.watches(), steps, hasRun ? original.idempotencyKey() : null),
-                write.isTransaction());
+                write.isTransaction(),
+                write.found(),
+                write.commit());
     }
 }

@@ -39,19 +39,19 @@ final class BaselinesTest {
     void aRestoreIsFoundInTheOldLog() throws IOException {
         Baseline found =
                 check(true, Args.of("DEL", "a"), lock(), RestoreCommands.flushLine(RESTORE), Args.of("DEL", "b"));
-        assertThat(found).isEqualTo(new Baseline(INCARNATION, 0, 0, 1, 0));
+        assertThat(found).isEqualTo(new Baseline(INCARNATION, 0, 0, 1, 0, 1_002));
     }
 
     @Test
     void aRestoreBeforeTheFirstWriteIsToldByItsId() throws IOException {
         Baseline found = check(true, lock(), RestoreCommands.flushLine(RESTORE), Args.of("DEL", "b"));
-        assertThat(found).isEqualTo(new Baseline(INCARNATION, RESTORE, 0, -1, 0));
+        assertThat(found).isEqualTo(new Baseline(INCARNATION, RESTORE, 0, -1, 0, 1_004));
     }
 
     @Test
     void withoutTheOldStateEveryRestoreInTheLogCountsAsLost() throws IOException {
         Baseline found = check(false, lock(), RestoreCommands.flushLine(RESTORE), Args.of("DEL", "b"));
-        assertThat(found).isEqualTo(new Baseline(0, 0, 0, 0, 0));
+        assertThat(found).isEqualTo(new Baseline(0, 0, 0, 0, 0, 1_004));
     }
 
     @Test
@@ -85,7 +85,7 @@ final class BaselinesTest {
                 CommandBatch batch = new CommandBatch(1, i + 1);
                 batch.write(0, 0, TABLE.require(lines[i]).spec(), lines[i]);
                 EntryWriter entry = new EntryWriter();
-                entry.begin(0, 0);
+                entry.begin(1_002 + i, 0);
                 entry.add(batch);
                 log.append(List.of(new LogRecord(
                         i + 2, 1, false, ByteBuffer.wrap(entry.finish().array()))));
@@ -93,7 +93,7 @@ final class BaselinesTest {
             }
             var _ = writer.finish();
         }
-        new Refusals(new BitSet(), new BitSet(), List.of(), 0, "").write(folder);
+        new Refusals(new BitSet(), new BitSet(), List.of(), Commits.none(), 0, "").write(folder);
         Files.writeString(folder.resolve("database-0.resp"), "SETUSER flushall");
         Files.deleteIfExists(folder.resolve("database-0.held"));
 

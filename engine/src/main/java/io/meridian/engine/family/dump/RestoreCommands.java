@@ -35,6 +35,7 @@ import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -194,11 +195,11 @@ public final class RestoreCommands {
         return line("STATUS", database);
     }
 
-    /** The id of the last import, which follows the lock in a status; 0 for none, or from a version before 0.4.0. */
-    public static long importIdIn(Bytes status) {
+    /** The id of the last import, which follows the lock in a status; 0 for none. Versions before 0.4.0 omit it. */
+    public static OptionalLong importIdIn(Bytes status) {
         ByteReader in = new ByteReader(status);
         var _ = RestoreLock.readFrom(in);
-        return in.isAtEnd() ? 0 : in.i64();
+        return in.isAtEnd() ? OptionalLong.empty() : OptionalLong.of(in.i64());
     }
 
     private static Args line(String name, long id, Bytes... more) {

@@ -12,6 +12,7 @@ import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.instance.AppendAll;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.topic.transaction.TransactionOperations.EndTransaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -19,8 +20,8 @@ import java.util.stream.IntStream;
 /**
  * Decides what is kept for replay of the topic operations in a log that a failover has lost.
  *
- * <p>Records outside transactions are replayed, and so are the topics and partitions that they need. Deletions would
- * hit records of the new history, and a transaction's producer has been fenced; both are only reported. All else is
+ * <p>Records are replayed, and so are the topics and partitions that they need; see {@link LostTransactions} for those
+ * of transactions. Deletions would hit records of the new history, and are only reported. All else is
  * dropped: it names offsets of the lost history, or coordinators and the maintenance repeat it by themselves.
  */
 public final class LostTopicOperations {
@@ -52,8 +53,8 @@ public final class LostTopicOperations {
 
     private static List<? extends TopicOperation<?>> substitutesFor(TopicOperation<?> lost) {
         return switch (lost) {
-            case Append append
-            when !append.transactionalId().isEmpty() -> List.of(new UnreplayableChange("Produce in a transaction"));
+            // It is never replayed, but tells which batches were committed.
+            case EndTransaction end -> List.of(end);
             // One command for each batch, so that each fails on its own.
             case Append append ->
                 IntStream.range(0, append.batches().size())
@@ -96,12 +97,16 @@ public final class LostTopicOperations {
     public static String nameOf(Args line) {
         return switch (operationIn(line)) {
             case UnreplayableChange(String operation) -> "TOPIC " + operation + " (cannot be replayed)";
+            case EndTransaction end ->
+                "TOPIC commit by " + end.transactionalId() + " (may have records that are not in this folder)";
+            case ReplayBatch _
+            when LostTransactions.batchIn(line).isPresent() -> "TOPIC Produce in a transaction (outcome unknown)";
             case ReplayBatch _, AppendAll _ -> "TOPIC Produce";
             default -> "TOPIC " + line.textAt(2);
         };
     }
 
-    private static TopicOperation<?> operationIn(Args line) {
+    static TopicOperation<?> operationIn(Args line) {
         return TopicOperations.decode(line.textAt(2), line.bytesAt(3));
     }
 }

@@ -206,15 +206,17 @@ class LostTopicOperationsTest {
     }
 
     @Test
-    void deletionsAndTransactionsAreOnlyReportedAndInternalOperationsAreDropped() {
+    void deletionsAndUncommittedBatchesFailAndInternalOperationsAreDropped() {
         var _ = topics.run(append("a", 0, 0));
+        Bytes transactional =
+                topics.batch("b").from(PRODUCER, 0, 1).transactional().build();
         TopicOperation<?>[] lost = {
             new Maintain(),
             new ClaimGroups(),
             new RaiseEpoch(),
             new EnsureTopic("new", 1),
             new DeleteRecords("clicks", 0, 1),
-            new Append(List.of(batch("clicks", "b", 0, 1)), "payments")
+            new Append(List.of(new Append.Batch("clicks", 0, transactional, false, 0)), "payments")
         };
 
         assertThat(kept(lost))
@@ -222,7 +224,7 @@ class LostTopicOperationsTest {
                 .containsExactly(
                         "TOPIC EnsureTopic",
                         "TOPIC DeleteRecords (cannot be replayed)",
-                        "TOPIC Produce in a transaction (cannot be replayed)");
+                        "TOPIC Produce in a transaction (outcome unknown)");
         assertThat(replay(lost)).map(Reply.Failure.class::isInstance).containsExactly(false, true, true);
         assertThat(stored()).isEqualTo("a");
     }
