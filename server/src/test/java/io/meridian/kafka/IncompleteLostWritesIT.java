@@ -25,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the operator gets if a partitioned region could not retain its log. */
 final class IncompleteLostWritesIT {
+    private static final String IDLE =
+            "  idle: {id: 7, home: ap, sleep-after: 1s, users: {default: {token: idle-token}}}\n";
     private static final String SETTINGS = """
             raft: {election: 700ms, retained-log-bytes: 0}
             queue: {destinations: {allow: "127.0.0.0/8, no-public"}}
@@ -32,7 +34,7 @@ final class IncompleteLostWritesIT {
 
     @Test
     void keysMessagesAndRecordsAreExportedAndTheReplayAndTheDoctorSayIncomplete(@TempDir Path folder) throws Exception {
-        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS));
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, IDLE + SETTINGS));
         try (Receiver receiver = Receiver.start();
                 LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
@@ -48,6 +50,12 @@ final class IncompleteLostWritesIT {
                                 .post("/v2/publish/" + receiver.url("/hook"), "missed", "Upstash-Delay", "1h")
                                 .status())
                         .isLessThan(300);
+                try (Client idle = Client.open("idle", cluster.resp("ap-1"), 2, "default", "idle-token")) {
+                    assertThat(idle.run("SET asleep " + "v".repeat(10_000))).isEqualTo("OK");
+                }
+                Await.until(
+                        "a database sleeps",
+                        () -> cluster.replica("ap-1", "ap").sleepers().isAsleep(7));
                 for (String key : List.of("early", "later")) {
                     client.run("SET " + key + " v");
                     Await.until("a snapshot is saved", () -> {
@@ -82,6 +90,9 @@ final class IncompleteLostWritesIT {
             assertThat(Files.readString(lost.resolve("database-0-old-keys.rdb"), StandardCharsets.ISO_8859_1))
                     .startsWith("REDIS")
                     .contains("early", "last");
+            assertThat(lost.resolve("database-7-old-keys.rdb"))
+                    .content(StandardCharsets.ISO_8859_1)
+                    .contains("asleep");
             assertThat(lost.resolve("database-0-old-messages.jsonl")).content().contains("\"bodyBase64\":\"bWlzc2Vk\"");
             assertThat(Files.readAllLines(lost.resolve("database-0-old-records.jsonl")))
                     .hasSize(2)

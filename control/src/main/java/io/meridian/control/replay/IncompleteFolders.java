@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.placement.KeyOwnership;
@@ -23,6 +24,7 @@ import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -127,7 +130,7 @@ final class IncompleteFolders {
     /** Only on request, because most kept replicas are copies of a group that has all their data. */
     private Outcome exportKept(Path folder) {
         try {
-            new LostFolder(folder).export(commands, hasMemory, state -> export(state, folder));
+            new LostFolder(folder).export(commands, hasMemory, (state, files) -> export(state, files, folder));
             try (Stream<Path> files = Files.list(folder)) {
                 List<String> exported = files.map(file -> String.valueOf(file.getFileName()))
                         .filter(name -> name.startsWith("database-"))
@@ -149,7 +152,7 @@ final class IncompleteFolders {
         String problem = folder.path() + " is incomplete: the log may not have had all lost writes any more. Keep it. ";
         try {
             if (folder.needsExport()) {
-                folder.export(commands, hasMemory, state -> export(state, folder.path()));
+                folder.export(commands, hasMemory, (state, files) -> export(state, files, folder.path()));
             }
             return problem
                     + "Its files database-ID-old-* have the old state: see docs/runbooks.md#incomplete-lost-writes";
@@ -159,16 +162,13 @@ final class IncompleteFolders {
         }
     }
 
-    private void export(GroupState state, Path folder) throws IOException {
+    private void export(GroupState state, SleepFile.Source sleepFiles, Path folder) throws IOException {
         Set<Integer> databases = new TreeSet<>();
         state.databases().forEach(databases::add);
         databases.remove(OpenDatabases.SYSTEM_ID);
         Path segments = ReplicaFolder.segmentsIn(folder.resolve(LostFolder.REPLICA));
         for (int database : databases) {
-            OldState old = new OldState(folder, database, () -> {
-                DatabaseCursor cursor = state.beginWalk(database);
-                return new OldState.Walk(cursor, cursor::take, cursor::close);
-            });
+            OldState old = new OldState(folder, database, () -> walk(state.beginWalk(database), sleepFiles));
             KeyOwnership ownership = state.ownerships().get(database);
             // Also the keys that have moved away: the failover may have lost their new copy.
             requireSpace(state.memoryBytes(database));
@@ -181,6 +181,42 @@ final class IncompleteFolders {
                     Long.MIN_VALUE,
                     (segment, each) ->
                             read(segments.resolve(new SegmentName(database, segment.id()).fileName()), segment, each));
+        }
+    }
+
+    /** A sleeping database is read from its file, so it needs no memory. */
+    private static OldState.Walk walk(DatabaseCursor cursor, SleepFile.Source sleepFiles) {
+        if (cursor.stub().isEmpty()) {
+            return new OldState.Walk(cursor, cursor::take, cursor::close);
+        }
+        InputStream file = unchecked(() -> sleepFiles.open(cursor.stub().orElseThrow()));
+        boolean[] hasBegun = {false};
+        BooleanSupplier take = () -> unchecked(() -> {
+            if (!hasBegun[0]) {
+                cursor.readFrom(file);
+                hasBegun[0] = true;
+            }
+            return cursor.takeFromFile();
+        });
+        return new OldState.Walk(
+                cursor,
+                take,
+                () -> unchecked(() -> {
+                    cursor.close();
+                    file.close();
+                    return true;
+                }));
+    }
+
+    private interface FileStep<T> {
+        T run() throws IOException;
+    }
+
+    private static <T> T unchecked(FileStep<T> step) {
+        try {
+            return step.run();
+        } catch (IOException failed) {
+            throw new UncheckedIOException("a sleeping database cannot be read: " + FileErrors.text(failed), failed);
         }
     }
 

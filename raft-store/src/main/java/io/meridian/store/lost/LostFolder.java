@@ -2,6 +2,7 @@
 package io.meridian.store.lost;
 
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Replay;
@@ -38,9 +39,9 @@ public record LostFolder(Path path) {
     private static final String COMPLETE = "complete";
     private static final String EXPORTED = "exported";
 
-    /** Receives the last state of the old replica. */
+    /** Receives the last state of the old replica, and the files of its sleeping databases. */
     public interface Export {
-        void of(GroupState state) throws IOException;
+        void of(GroupState state, SleepFile.Source sleepFiles) throws IOException;
     }
 
     /** Receives each write, and whether the old group refused it entirely. */
@@ -215,7 +216,7 @@ public record LostFolder(Path path) {
         }
         Files.createFile(marker);
         try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
-            export.of(replica.lastState());
+            export.of(replica.lastState(), replica::openFileOf);
         } finally {
             Files.deleteIfExists(marker);
         }

@@ -8,6 +8,7 @@ import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.LogRecord;
@@ -43,6 +44,7 @@ final class OldReplica implements Closeable {
     private final Map<LostWrite.Id, Outcome> outcomes = new HashMap<>();
     private @Nullable SegmentLog log;
     private @Nullable GroupState state;
+    private @Nullable Path loadedSnapshot;
     private long nextIndex;
     private boolean hasStopped;
     private String whyUnknown = "a snapshot of the old replica includes them";
@@ -176,15 +178,21 @@ final class OldReplica implements Closeable {
             return new GroupState(commands);
         }
         Path file = snapshotFile(snapshot);
+        loadedSnapshot = file;
         try (InputStream in = Files.newInputStream(file)) {
             GroupState loaded = SnapshotReader.read(in, commands, Runnable::run, this::requireMemory);
             SleepFile.wakeFrom(loaded, stub -> {
                 requireMemory(loaded.residentBytes() + stub.bytes());
-                return Files.newInputStream(file.resolveSibling(stub.fileName()));
+                return openFileOf(stub);
             });
             nextIndex = Math.max(snapshot, loaded.appliedIndex()) + 1;
             return loaded;
         }
+    }
+
+    /** Opens the file of a database that is asleep in the state. */
+    InputStream openFileOf(SleepingKeys stub) throws IOException {
+        return Files.newInputStream(Objects.requireNonNull(loadedSnapshot).resolveSibling(stub.fileName()));
     }
 
     /** The newest snapshot's index; 0 if there is none. */
