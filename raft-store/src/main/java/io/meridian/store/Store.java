@@ -20,6 +20,7 @@ import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
+import io.meridian.store.membership.KeptVoters;
 import io.meridian.store.membership.Replacement;
 import io.meridian.store.memory.HeapSpace;
 import io.meridian.store.memory.MemoryBudget;
@@ -239,6 +240,7 @@ public final class Store implements AutoCloseable {
 
     private Replica open(Membership membership, Optional<String> preferredLeader) throws StoreException {
         ReplicaFolder folder = directories.open(membership);
+        Optional<Path> kept = keptVoters().chosenFor(folder);
         folders.put(membership.group(), folder);
         Replica replica = new Replica(
                 context, membership, folder, peerDisks, peerMemory, sleep, () -> NodeAgreedClock.micros(this));
@@ -253,12 +255,30 @@ public final class Store implements AutoCloseable {
             replica.parts().closeSegments();
             throw failed;
         }
-        if (!replica.members().hasDiverged()) {
+        if (kept.isPresent() && !replica.members().hasEntries()) {
+            replica.close();
+            keptVoters().reopen(kept.get(), folder);
+        } else if (replica.members().hasDiverged()) {
+            replica.close();
+            directories.setAside(membership, folder);
+        } else {
             return replica;
         }
-        replica.close();
-        directories.setAside(membership, folder);
         return open(membership, preferredLeader);
+    }
+
+    private KeptVoters keptVoters() {
+        return new KeptVoters(options.directory());
+    }
+
+    /** Whether the store must be reopened so that an empty voter gets its kept replica back. May block on the disk. */
+    public boolean choosesKeptReplica() {
+        boolean isAnyChosen = false;
+        for (Replica replica : replicas.values()) {
+            ReplicaFolder folder = folders.get(replica.group());
+            isAnyChosen |= folder != null && keptVoters().choose(replica.members(), folder);
+        }
+        return isAnyChosen;
     }
 
     /**

@@ -109,6 +109,8 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         }
         JoinResponse.Builder response = JoinResponse.newBuilder()
                 .setHasCopy(hasData || (replica != null && replica.members().hasEntries()));
+        long applied = replica == null ? 0 : replica.incarnation();
+        response.setIncarnation(applied == 0 ? folder.incarnation() : applied);
         if (replica != null) {
             response.setStatus(replica.members().changes().statusOf(joinRequest));
         }

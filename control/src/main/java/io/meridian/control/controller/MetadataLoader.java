@@ -330,6 +330,8 @@ public final class MetadataLoader implements AutoCloseable {
                     known, version -> acknowledged.regionsWithout(version, now).isEmpty());
             if (store.replicas().stream().anyMatch(replica -> replica.members().hasDiverged())) {
                 node.reopen("a group has failed over without entries that this node has");
+            } else if (store.choosesKeptReplica()) {
+                node.reopen("a replica that it had set aside belongs to a group that the cluster has adopted");
             }
         } catch (StoreException | RuntimeException failed) {
             LOG.error("this node cannot apply the topology yet: {}", failed.toString());

@@ -10,6 +10,7 @@ import io.meridian.metadata.Region;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.VoteBalancer;
 import io.meridian.proto.Change;
+import io.meridian.proto.Diagnostics;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaDiagnostics;
 import java.util.ArrayList;
@@ -133,23 +134,41 @@ final class Diagnosis {
                         + "permanently, see docs/runbooks.md#a-lost-node.");
     }
 
+    /** Whether a node has an empty replica, and runs a version that cannot reopen a kept one. */
+    private static boolean isEmptyAndOutdated(ClusterDiagnostics diagnostics, String node, Group group) {
+        Diagnostics report = diagnostics.reports().get(node);
+        return report != null
+                && report.getVersion().matches("0\\.[1-3]\\..*")
+                && diagnostics
+                        .replica(node, group)
+                        .filter(replica -> replica.getPosition().getAppliedIndex() == 0)
+                        .isPresent();
+    }
+
     private static Optional<Finding> ofVoters(ClusterDiagnostics diagnostics, Group group, boolean hasLeader) {
         List<String> voters = ClusterDiagnostics.names(group.voters());
         if (!hasLeader) {
             long answering =
                     voters.stream().filter(diagnostics.reports()::containsKey).count();
+            List<String> outdated = voters.stream()
+                    .filter(node -> isEmptyAndOutdated(diagnostics, node, group))
+                    .toList();
             return Optional.of(new Finding(
                     Severity.CRITICAL,
                     "no-leader",
                     "it accepts no writes: %d of its %d voters respond, and none is the leader"
                             .formatted(answering, voters.size()),
-                    answering == 0
-                            ? "No voter responds. If they will be back soon, wait: that loses nothing. "
-                                    + "If their region is lost, 'meridian admin failover --from " + group.home()
-                                    + " --to REGION --dry-run' shows what a failover would lose: see "
-                                    + "docs/runbooks.md#a-lost-region."
-                            : "A majority of the voters must be running and able to reach each other: "
-                                    + "fix the problems reported for them. An election takes a few seconds."));
+                    !outdated.isEmpty()
+                            ? "Upgrade " + String.join(", ", outdated) + ", and keep their folders store/kept: versions"
+                                    + " before 0.4.0 move the replica there if a failover has forgotten its group. Once"
+                                    + " upgraded they reopen it, and the group elects a leader without a loss."
+                            : answering == 0
+                                    ? "No voter responds. If they will be back soon, wait: that loses nothing. "
+                                            + "If their region is lost, 'meridian admin failover --from " + group.home()
+                                            + " --to REGION --dry-run' shows what a failover would lose: see "
+                                            + "docs/runbooks.md#a-lost-region."
+                                    : "A majority of the voters must be running and able to reach each other: "
+                                            + "fix the problems reported for them. An election takes a few seconds."));
         }
         List<String> healthy = diagnostics.healthyVoters(group);
         int spare = healthy.size() - ClusterDiagnostics.majority(group);

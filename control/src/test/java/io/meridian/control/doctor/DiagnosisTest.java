@@ -65,6 +65,17 @@ final class DiagnosisTest {
     }
 
     @Test
+    void anUpgradeIsSuggestedIfEmptyVotersOfAnEarlierVersionPreventAnElection() {
+        cluster.all(node -> node.getReplicasBuilder(0).setLeads(false).setStalenessMillis(60_000))
+                .node(
+                        "us-2",
+                        node -> node.setVersion("0.3.0").getReplicasBuilder(0).clearPosition());
+
+        assertThat(Diagnosis.findings(cluster.diagnostics()).getFirst().remedy())
+                .contains("Upgrade us-2", "store/kept");
+    }
+
+    @Test
     void aFailoverIsSuggestedOnceNoVoterResponds() {
         cluster.unresponsive("us-1")
                 .unresponsive("us-2")

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -144,6 +145,24 @@ public final class ReplicaFolder {
         identity.put(REPLICA, HexFormat.of().formatHex(id));
         file.write(identity);
         return new ReplicaFolder(directory, file, identity, voters);
+    }
+
+    /** Opens another directory if it has an intact replica of the same node, group name, initial voters and epoch. */
+    public Optional<ReplicaFolder> openPredecessor(Path other) {
+        try {
+            return new IdentityFile(other, REPLICA).exists()
+                    ? Optional.of(open(
+                                    other,
+                                    identity.getOrDefault(CLUSTER, ""),
+                                    identity.getOrDefault(NODE, ""),
+                                    identity.getOrDefault(GROUP, ""),
+                                    List.of(voters.split(", "))))
+                            .filter(found -> found.epoch == epoch && found.hasVoted())
+                    : Optional.empty();
+        } catch (StoreException _) {
+            // It is another group's, or damaged.
+            return Optional.empty();
+        }
     }
 
     private void requirePart(Path part, String what) throws StoreException {

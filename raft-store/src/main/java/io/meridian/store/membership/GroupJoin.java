@@ -13,8 +13,10 @@ import io.meridian.store.raft.RaftConfiguration;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,8 @@ public final class GroupJoin {
     private final Freshness freshness;
     private final ReplicaFolder folder;
     private final Consumer<String> whenReplaced;
+    // The last answer of each node.
+    private final Map<String, JoinResponse> answers = new ConcurrentHashMap<>();
     private volatile boolean hasJoined;
     private volatile boolean isLockedOut;
     private volatile boolean mustTakeDirectoryId;
@@ -141,6 +145,13 @@ public final class GroupJoin {
         return leader;
     }
 
+    /** What the other nodes have answered a voter that no leader admits; empty for any other replica. */
+    public List<JoinResponse> answersWhileStranded() {
+        return configuration.shouldVote() && !hasJoined && (leader.isEmpty() || isLockedOut)
+                ? List.copyOf(answers.values())
+                : List.of();
+    }
+
     /** Records that this replica leads, so it is a member and need not ask. */
     void onElected() {
         hasJoined = configuration.shouldVote();
@@ -182,6 +193,7 @@ public final class GroupJoin {
     }
 
     private void answered(String node, JoinRequest request, JoinResponse answer) {
+        answers.put(node, answer);
         if (answer.getStatus() != MemberStatus.MEMBER_UNKNOWN) {
             leader = node;
         }

@@ -151,6 +151,32 @@ final class ForgottenGroupsIT {
         assertThatGroupsAreAdopted();
     }
 
+    @Test
+    @Tag("long")
+    void theVotersOfAnAdoptedGroupReopenTheReplicasThatAnEarlierVersionSetAside() throws Exception {
+        startCluster(3);
+        stopEu();
+        Tenant shop = inAp.createDedicated("shop", "ap");
+        await("ap-1", shop, "SET cart 1", "OK");
+        String group = inAp.groupOf(shop);
+        failOverToEu();
+        for (String node : List.of("ap-2", "ap-3")) {
+            ClosedReplicas replicas = new ClosedReplicas(folder.resolve(node).resolve("store"));
+            replicas.list().stream()
+                    .filter(stored -> stored.group().equals(group))
+                    .forEach(stored -> replicas.keep(stored.directory(), group, "as version 0.3.0 does"));
+            assertThat(folder.resolve(node).resolve("store/kept")).isNotEmptyDirectory();
+        }
+
+        start("ap");
+
+        await("ap-1", shop, "INCR cart", "2");
+        for (String node : List.of("ap-2", "ap-3")) {
+            Path kept = folder.resolve(node).resolve("store/kept");
+            Await.until(node + " has reopened its replica", () -> kept.toFile().list().length == 0);
+        }
+    }
+
     private void assertThatGroupsAreAdopted() throws StartException {
         Tenant moved = inAp.create("moved", "ap");
         await("ap-1", moved, "SET before 1", "OK");
