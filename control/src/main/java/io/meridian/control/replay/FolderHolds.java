@@ -104,7 +104,7 @@ final class FolderHolds {
     /** A {@link BatchSender.Guard}: it stops a replay for which a new reason has come up. */
     @Nullable
     Provenance beforeBatch(Database database, String group) throws ReplayStoppedException {
-        history.recordReplay(database.id());
+        history.recordReplay(database.id(), catalog::isDeleted);
         for (Hold hold : history.recordedHolds(database)) {
             if (!byDatabase.getOrDefault(database.id(), Set.of()).contains(hold)) {
                 throw new ReplayStoppedException("the remaining writes are held back: " + hold.reason());

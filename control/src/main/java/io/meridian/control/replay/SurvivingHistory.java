@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 
 /**
  * Finds what has happened to a database since its lost writes, and rules out their replay: a restore, an import, a
@@ -77,7 +78,12 @@ public final class SurvivingHistory {
         return clock.millis() - Long.parseLong(replay.value().toStringUtf8());
     }
 
-    private void deleteOldRecords(RecordBatch batch) {
+    private void deleteOldRecords(RecordBatch batch, IntPredicate isDeleted) {
+        records.stream(NEWEST)
+                .map(StoredRecord::key)
+                .filter(key -> isDeleted.test(Integer.parseInt(key.substring(NEWEST.length()))))
+                .limit(RecordBatch.KEYS_MAX / 4)
+                .forEach(batch::delete);
         List<String> old = records.stream(PREFIX)
                 .filter(replay -> ageMillisOf(replay) > RETENTION.toMillis())
                 .limit(RecordBatch.KEYS_MAX / 2)
@@ -202,11 +208,11 @@ public final class SurvivingHistory {
         }
 
         /** Tells the other nodes that a database's writes in the folder are being replayed. */
-        void recordReplay(int database) {
+        void recordReplay(int database, IntPredicate isDeleted) {
             String key = prefix() + folder;
             if (hasRecords() && records.get(key).isEmpty()) {
                 records.change(batch -> {
-                    deleteOldRecords(batch);
+                    deleteOldRecords(batch, isDeleted);
                     batch.put(key, ByteString.copyFromUtf8(Long.toString(clock.millis())));
                 });
             }

@@ -126,7 +126,10 @@ public record LostWrite(
         return new LostWrite(id, item, database, changed, isTransaction, found, commit);
     }
 
-    /** The write without its ignored commands, unless it is reported whole; if it had no others, it is {@link Replay#IGNORED} itself. */
+    /**
+     * The write without its ignored commands, unless a check has found that it must be reported. If it had no others,
+     * it is {@link Replay#IGNORED} itself.
+     */
     LostWrite withoutIgnored(CommandTable table) {
         List<Transaction.Step> steps = new ArrayList<>(content.commands());
         if (found == Replay.MANUAL

@@ -21,7 +21,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The commands of a folder that the old group refused, or did not commit. Commands are numbered from 0, across all writes of the folder.
+ * The commands of a folder that the old group refused, or did not commit. Commands are numbered from 0, across all
+ * writes of the folder.
  *
  * @param loads the refused EVALs whose script a later EVALSHA needs
  * @param canceled the writes whose messages were canceled afterwards, and the cancels that could not be traced

@@ -38,7 +38,7 @@ public record KeptVoters(Path store) {
 
     private static final String FOLDER = "folder";
 
-    /** Looks for a kept replica to replace a running one. If it returns true, restart the node, which calls {@link #reopen}. */
+    /** Whether a kept replica is to replace a running one; the node must then restart, and {@link #reopen} it. */
     public boolean choose(Members members, ReplicaFolder running) {
         List<JoinResponse> answers = members.groupJoin().answersWhileStranded();
         if (answers.isEmpty() || members.hasEntries()) {
