@@ -249,7 +249,7 @@ final class SleepFaultsTest {
                             null);
 
             assertThat(TestClient.get(outcome)).isEqualTo(CommandBatch.Outcome.UNKNOWN);
-            assertThat(cluster.nodes.leaderName()).isNotEqualTo(damaged);
+            eventually("another node leads", () -> !cluster.nodes.leaderName().equals(damaged));
             assertThat(TestClient.untilApplied(cluster.nodes::leader, batch).replies())
                     .containsExactly(Reply.ONE);
             cluster.awaitCaughtUp();

@@ -150,7 +150,7 @@ final class PlacementIT {
         Tenant queued = placements.create("queued", "ap");
         List.of(moving, queued).forEach(tenant -> run("ap-1", tenant, "SET k v"));
         // Slow links keep the first move going until both deletes have been tried.
-        cluster.roundTripMillis(200);
+        cluster.roundTripMillis(700);
         Placements atLeader = new Placements(cluster, "ap-1");
         try {
             atLeader.setReadRegions(moving, "us", "eu");
