@@ -6,6 +6,7 @@ import io.meridian.control.backup.Targets;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.family.dump.RdbImport;
 import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.family.dump.ValueCheck;
@@ -49,12 +50,6 @@ final class BackupStorage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupStorage.class);
 
     static final int CHUNK_BYTES = 4 << 20;
-
-    /**
-     * A string of the maximum size with the longest key; larger values go in parts. It decides how many commands a
-     * backup has, which must not change while a restore is under way.
-     */
-    static final int COMMAND_BYTES_MAX = 66 << 20;
 
     /** A value that is decoded for validation may use up to 1/N of the heap. */
     private static final int HEAP_PER_VALUE = 4;
@@ -261,7 +256,8 @@ final class BackupStorage implements AutoCloseable {
                     ? List.of()
                     : shared.readList(backup.getId() + "/" + listOf(part.getFile()));
             SegmentCommands segments = new SegmentCommands(shared, stored, lacksRecords, options, commands);
-            var _ = new RdbImport(file, COMMAND_BYTES_MAX, values, receiverFor(commands, segments)).read();
+            var _ = new RdbImport(file, RdbExport.BACKUP_COMMAND_BYTES_MAX, values, receiverFor(commands, segments))
+                    .read();
         } catch (UnusableException | CorruptBytesException damaged) {
             requireSharedWith(backup, part.getNode());
             throw JobException.permanent("a file of the backup is damaged or missing", damaged);

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.apply.DatabaseCursor;
+import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.family.json.document.RdbJson;
 import io.meridian.engine.family.stream.RdbStream;
@@ -40,6 +41,15 @@ public final class RdbExport {
      * The name of the auxiliary field that holds one hidden key, as {@code featureLevel:varint key:bytes value:bytes}.
      */
     static final String HIDDEN_FIELD = "meridian-hidden";
+
+    /** The name of the auxiliary field that precedes a hash which must not be split into its entries. */
+    static final String UNSPLIT_FIELD = "meridian-unsplit";
+
+    /**
+     * The limit of the commands that load a backup: a string of the maximum size with the longest key. Larger values go
+     * in parts. It decides how many commands a backup has, which must not change while a restore is under way.
+     */
+    public static final int BACKUP_COMMAND_BYTES_MAX = 66 << 20;
 
     private final Layout layout;
     private final ByteWriter out;
@@ -147,19 +157,35 @@ public final class RdbExport {
             out.u8(RdbFile.SELECT);
             rdb.number(number);
         }
+        if (isBackup && value instanceof HashValue hash && hasEntryAboveLimit(key, hash, times)) {
+            out.u8(RdbFile.AUX);
+            rdb.string(Bytes.of(UNSPLIT_FIELD));
+            rdb.string(Bytes.EMPTY);
+        }
         if (expiryMillis != KeyspaceView.NEVER) {
             out.u8(RdbFile.EXPIRE_MILLIS);
             rdb.millis(ExpiryOption.unixMillis(expiryMillis, times));
         }
         rdb.nextKey(key);
         if (value instanceof JsonValue document) {
-            RdbJson.writeUnbounded(rdb, document);
+            RdbJson.writeUnbounded(rdb, document, isBackup ? BACKUP_COMMAND_BYTES_MAX : Long.MAX_VALUE);
         } else if (isBackup && value instanceof StreamValue stream) {
             RdbStream.writeWithProducers(rdb, stream, times.aheadMillis());
         } else {
             version = Math.max(version, RdbValues.write(rdb, value, times));
         }
         keys++;
+    }
+
+    /** Only a hash's elements can exceed the limit, because they have two strings. */
+    private static boolean hasEntryAboveLimit(Bytes key, HashValue hash, KeyspaceView times) {
+        int bytesMax = BACKUP_COMMAND_BYTES_MAX - RdbImport.LINE_BYTES - key.length();
+        boolean[] isFound = {false};
+        if (hash.memoryBytes() > bytesMax) {
+            hash.visibleIn(times)
+                    .forEach((field, content) -> isFound[0] |= field.length() + content.length() > bytesMax);
+        }
+        return isFound[0];
     }
 
     private void flush(ByteWriter full) {

@@ -49,7 +49,10 @@ public final class RdbImport {
     private static final int HIDDEN_PART_BYTES = 16 << 20;
 
     /** An upper bound on a command's size beyond its key and value. */
-    private static final int LINE_BYTES = 128;
+    static final int LINE_BYTES = 128;
+
+    /** An upper bound on an element's encoding beyond its strings: two lengths, and an expiry or a score. */
+    private static final int ELEMENT_OVERHEAD_BYTES = 20;
 
     /** The type code of the sparse arrays of Redis 8.8, which Meridian does not have. */
     private static final int ARRAY = 28;
@@ -73,12 +76,14 @@ public final class RdbImport {
 
     private final RdbInput in;
     private final int lineBytesMax;
+    private final int partBytes;
     private final ValueCheck check;
     private final Receiver receiver;
 
     private boolean isValkey;
     private long number;
     private long expiryMillis = NO_EXPIRY;
+    private boolean isUnsplit;
     private long keys;
     private int libraries;
     private int streamDatabase;
@@ -125,7 +130,9 @@ public final class RdbImport {
     /** @param lineBytesMax the maximum size of a command, as measured by {@link ImportBatch#bytesOf} */
     public RdbImport(InputStream file, int lineBytesMax, ValueCheck check, Receiver receiver) {
         this.check = check;
-        this.in = new RdbInput(file, lineBytesMax);
+        this.partBytes = Math.min(PART_BYTES, lineBytesMax / 4);
+        // A part of a collection ends with an element of any size.
+        this.in = new RdbInput(file, lineBytesMax + partBytes);
         this.lineBytesMax = lineBytesMax;
         this.receiver = receiver;
     }
@@ -197,6 +204,7 @@ public final class RdbImport {
                     readKey(typeOf(opcode));
                 }
                 expiryMillis = NO_EXPIRY;
+                isUnsplit = false;
             }
         }
     }
@@ -215,6 +223,7 @@ public final class RdbImport {
             return;
         }
         Bytes value = in.string().orElse(Bytes.EMPTY);
+        isUnsplit |= name.equals(Bytes.of(RdbExport.UNSPLIT_FIELD)) && !isValkey;
         if (name.isWord("REPL-STREAM-DB")) {
             streamDatabase = Math.clamp(Numbers.asLong(value).orElse(0), 0, Integer.MAX_VALUE);
         }
@@ -225,8 +234,8 @@ public final class RdbImport {
         Bytes name = Bytes.of("(a part of the queue or the topics)");
         long length = in.count();
         boolean fits = length <= lineBytesMax - LINE_BYTES;
-        int partBytes = Math.min(HIDDEN_PART_BYTES, lineBytesMax / 2);
-        Bytes first = readRaw(fits ? length : partBytes);
+        int stepBytes = Math.min(HIDDEN_PART_BYTES, lineBytesMax / 2);
+        Bytes first = readRaw(fits ? length : stepBytes);
         long left = length - first.length();
         ByteReader head = new ByteReader(first);
         if (head.varint() > check.groupLevel()) {
@@ -243,7 +252,7 @@ public final class RdbImport {
                     first.slice(first.length() - head.remaining(), first.length())
                             .copy());
             while (left > 0) {
-                Bytes part = readRaw(Math.min(left, partBytes));
+                Bytes part = readRaw(Math.min(left, stepBytes));
                 left -= part.length();
                 receiver.moreOfHidden(key, part);
             }
@@ -260,7 +269,7 @@ public final class RdbImport {
 
     private void readModuleAux() throws IOException {
         String module = moduleName(in.number());
-        skipModuleData();
+        var _ = skipModuleData();
         // Bounded because a corrupt file could name any number of modules.
         if (modules.size() < Byte.MAX_VALUE) {
             modules.add(module);
@@ -382,7 +391,9 @@ public final class RdbImport {
             if (module != RdbJson.MODULE) {
                 skip("it is a value of the module " + moduleName(module));
             }
-            skipModuleData();
+            if (skipModuleData() > Integer.MAX_VALUE - LINE_BYTES) {
+                skip("the text of a JSON document must be shorter than 2 GiB");
+            }
         }
 
         private void skip(String reason) {
@@ -395,8 +406,6 @@ public final class RdbImport {
                 skip(tooLong(in.consumedBytes()));
             } else if (type == RdbType.STRING && in.decompressedBytes() > StringValue.BYTES_MAX + LINE_BYTES) {
                 skip("it exceeds the string limit of 64 MiB");
-            } else if (type == RdbType.MODULE && in.decompressedBytes() > Integer.MAX_VALUE - LINE_BYTES) {
-                skip("the text of a JSON document must be shorter than 2 GiB");
             }
             // A value in parts is never in memory here, so only the group can decode it.
             if (problem.isEmpty() && fits) {
@@ -424,23 +433,32 @@ public final class RdbImport {
                 hasRawParts = true;
                 remove();
             }
-            int partBytes = Math.min(RAW_PART_BYTES, lineBytesMax / 4);
-            for (int from = 0; from < encoded.length(); from += partBytes) {
-                Bytes part = encoded.slice(from, Math.min(encoded.length(), from + partBytes));
+            int stepBytes = Math.min(RAW_PART_BYTES, partBytes);
+            for (int from = 0; from < encoded.length(); from += stepBytes) {
+                Bytes part = encoded.slice(from, Math.min(encoded.length(), from + stepBytes));
                 receiver.line((int) number, List.of(RPUSH, key, part));
             }
         }
 
         /** @param earliestMillis the base that field expiry times are relative to */
         private void readElements(Encoding form, long earliestMillis) throws IOException {
+            if (isUnsplit) {
+                for (long left = in.count(); left > 0; left--) {
+                    form.skip(in);
+                }
+                return;
+            }
             in.overflowTo(null, 0);
             long count = in.count();
             // Old servers wrote empty collections, and Redis skips them too.
             isEmpty = count == 0;
             int from = in.captured().length();
-            int partBytes = Math.min(PART_BYTES, lineBytesMax / 4);
             for (long left = count; left > 0; left--) {
+                long before = in.decompressedBytes();
                 form.skip(in);
+                if (in.decompressedBytes() - before > valueBytesMax + ELEMENT_OVERHEAD_BYTES) {
+                    skip(tooLong(in.decompressedBytes() - before));
+                }
                 boolean mustSplit = parts != null || form == Encoding.VALKEY_FIELDS;
                 if (in.decompressedBytes() > partBytes || (left == 1 && mustSplit)) {
                     addPart(form, earliestMillis, from);
@@ -451,9 +469,6 @@ public final class RdbImport {
         }
 
         private void addPart(Encoding form, long earliestMillis, int from) {
-            if (in.decompressedBytes() > valueBytesMax) {
-                skip(tooLong(in.decompressedBytes()));
-            }
             if (!problem.isEmpty()) {
                 return;
             }
@@ -520,9 +535,11 @@ public final class RdbImport {
         }
     }
 
-    /** Skips over the data that follows a module's ID (rdb.c, rdbLoadCheckModuleValue). */
-    private void skipModuleData() throws IOException {
+    /** Skips over the data that follows a module's ID (rdb.c, rdbLoadCheckModuleValue); returns its longest item's size. */
+    private long skipModuleData() throws IOException {
+        long longest = 0;
         for (long kind = in.count(); kind != 0; kind = in.count()) {
+            long before = in.decompressedBytes();
             switch (Math.clamp(kind, 0, Integer.MAX_VALUE)) {
                 case 1, 2 -> in.skipNumbers(1);
                 case 3 -> in.skip(Float.BYTES);
@@ -530,7 +547,9 @@ public final class RdbImport {
                 case 5 -> in.skipString();
                 default -> throw new CorruptBytesException("its module data has unknown opcode " + kind);
             }
+            longest = Math.max(longest, in.decompressedBytes() - before);
         }
+        return longest;
     }
 
     /** The name encoded in a module ID: nine 6-bit characters, followed by a 10-bit version. */

@@ -144,7 +144,7 @@ public final class RdbValues {
             case HASH_ZIPMAP -> hash(in, new Zipmap(in.string()), seed);
             case HASH_ZIPLIST -> hash(in, new Ziplist(in.string()), seed);
             case HASH_LISTPACK -> hash(in, new Listpack(in.string()), seed);
-            case MODULE -> RdbJson.read(in, seed);
+            case MODULE -> RdbJson.read(in, seed, keys.featureLevel() >= FeatureLevels.LEVEL_4);
             case HASH_WITH_EXPIRIES,
                     OLD_HASH_WITH_EXPIRIES,
                     HASH_LISTPACK_WITH_EXPIRIES,

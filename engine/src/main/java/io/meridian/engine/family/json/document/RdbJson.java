@@ -15,8 +15,15 @@ import java.util.function.LongSupplier;
  * rdb.c).
  *
  * <pre>
- * document = module:number 5 text:string 0         5: a string follows, 0: end of the value
+ * document = module:number value 0                 0: end of the document
+ * value    = 5 text:string                         5: a string follows
+ *          | 2 0 5 content:string                  2: a number follows. A string, without escapes
+ *          | 2 1 2 count:number value*             an array
+ *          | 2 2 2 count:number (5 name value)*    an object
  * </pre>
+ *
+ * <p>RedisJSON has only the text. The other forms are for backups of large documents, whose text may not fit into an
+ * array, and need feature level 4.
  */
 public final class RdbJson {
     /**
@@ -26,7 +33,12 @@ public final class RdbJson {
     public static final long MODULE = 0x45E2_5238_DF91_2C03L;
 
     private static final int STRING = 5;
+    private static final int NUMBER = 2;
     private static final int END = 0;
+
+    private static final int UNESCAPED = 0;
+    private static final int ARRAY = 1;
+    private static final int OBJECT = 2;
 
     private RdbJson() {}
 
@@ -39,16 +51,53 @@ public final class RdbJson {
         out.number(END);
     }
 
-    /** Like {@link #write}, for a document of any size. It serializes it twice, because the length comes first. */
-    public static void writeUnbounded(RdbWriter out, JsonValue document) {
+    /**
+     * Like {@link #write}, for a document of any size. It serializes it twice, because the length comes first.
+     *
+     * @param textBytesMax a document with a longer text is written as a tree, which only Meridian reads
+     */
+    public static void writeUnbounded(RdbWriter out, JsonValue document, long textBytesMax) {
         long[] length = {0};
         JsonText.inChunks(document.root(), chunk -> length[0] += chunk.length());
         out.type(RdbType.MODULE);
         out.number(MODULE);
-        out.number(STRING);
-        out.number(length[0]);
-        JsonText.inChunks(document.root(), out::raw);
+        if (length[0] > textBytesMax) {
+            writeTree(out, document.root());
+        } else {
+            out.number(STRING);
+            out.number(length[0]);
+            JsonText.inChunks(document.root(), out::raw);
+        }
         out.number(END);
+    }
+
+    private static void writeTree(RdbWriter out, Json value) {
+        if (value.kind() == Json.Kind.STRING) {
+            writeNumber(out, UNESCAPED);
+            writeString(out, value.scalar().text());
+        } else if (value instanceof LargeJson) {
+            writeNumber(out, value.kind() == Json.Kind.ARRAY ? ARRAY : OBJECT);
+            writeNumber(out, value.size());
+            value.forEachChild((name, child) -> {
+                if (name != null) {
+                    writeString(out, name);
+                }
+                writeTree(out, child);
+                return true;
+            });
+        } else {
+            writeString(out, JsonText.of(value));
+        }
+    }
+
+    private static void writeNumber(RdbWriter out, long number) {
+        out.number(NUMBER);
+        out.number(number);
+    }
+
+    private static void writeString(RdbWriter out, Bytes string) {
+        out.number(STRING);
+        out.string(string);
     }
 
     /**
@@ -57,16 +106,77 @@ public final class RdbJson {
      *
      * @param seed see {@link JsonValue#JsonValue}
      */
-    public static JsonValue read(RdbReader in, long seed) {
-        check(in.number() == MODULE && in.number() == STRING);
+    public static JsonValue read(RdbReader in, long seed, boolean allowsTree) {
+        check(in.number() == MODULE);
+        long form = in.number();
+        SipHash hash = SipHash.seeded(seed);
+        if (form == NUMBER && allowsTree) {
+            Tree tree = new Tree(in, hash);
+            tree.read(form, 0);
+            check(in.number() == END);
+            return new JsonValue(seed, tree.builder.finish());
+        }
+        check(form == STRING);
         Bytes text = in.string();
         check(in.number() == END && Utf8.isValid(text));
+        return new JsonValue(seed, parse(in, text, hash).value());
+    }
+
+    private static JsonParser.Parsed parse(RdbReader in, Bytes text, SipHash hash) {
         countValues(in, text);
         try {
-            return new JsonValue(
-                    seed, JsonParser.parse(text, SipHash.seeded(seed)).value());
+            return JsonParser.parse(text, hash);
         } catch (CommandException _) {
             throw new CorruptBytesException("a JSON document with invalid text");
+        }
+    }
+
+    /** Builds a document from what {@link #writeTree} wrote. */
+    private static final class Tree {
+        private final RdbReader in;
+        private final SipHash hash;
+        private final JsonBuilder builder;
+        private long bytes;
+
+        Tree(RdbReader in, SipHash hash) {
+            this.in = in;
+            this.hash = hash;
+            this.builder = new JsonBuilder(hash);
+        }
+
+        /** @param depth the number of containers around the value */
+        void read(long form, int depth) {
+            in.grows(() -> bytes);
+            if (form == STRING) {
+                JsonParser.Parsed parsed = parse(in, string(form), hash);
+                check(depth + parsed.depth() <= Json.DEPTH_MAX);
+                builder.add(parsed.value());
+                return;
+            }
+            check(form == NUMBER);
+            long kind = in.number();
+            if (kind == UNESCAPED) {
+                PackedJson.write(builder.out(), string(in.number()));
+                return;
+            }
+            check((kind == ARRAY || kind == OBJECT) && depth < Json.DEPTH_MAX && in.number() == NUMBER);
+            JsonBuilder.Container container = kind == ARRAY ? builder.beginArray() : builder.beginObject();
+            for (int left = in.count(); left > 0; left--) {
+                if (kind == OBJECT) {
+                    builder.name(string(in.number()));
+                }
+                read(in.number(), depth + 1);
+                builder.endChild(container);
+            }
+            builder.end(container);
+        }
+
+        private Bytes string(long form) {
+            check(form == STRING);
+            Bytes string = in.string();
+            check(Utf8.isValid(string));
+            bytes += string.length();
+            return string;
         }
     }
 
