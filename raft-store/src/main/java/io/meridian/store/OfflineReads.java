@@ -105,10 +105,18 @@ final class OfflineReads {
         if (!raft.isStarted()) {
             raftStartedNanos = now;
         }
+        if (isLearnerWithoutSpace() && belongsToEpoch()) {
+            // It learns no commit index while it rejects the leader's probes, and needs its state to shed segments.
+            raft.applyCommitted(folder.persistedCommitIndex());
+        }
         if (now - estimatedNanos > ESTIMATE_NANOS && (isActive || hasReplayed(now, leadership))) {
             estimatedNanos = now;
             state.readSoon(GroupState::epochMillis, this::estimateTime);
         }
+    }
+
+    private boolean isLearnerWithoutSpace() {
+        return raft.isStarted() && !raft.configuration().shouldVote() && raft.guard().lacksSpace();
     }
 
     /** During an outage, applies the log up to the persisted commit index; returns whether that has finished. */

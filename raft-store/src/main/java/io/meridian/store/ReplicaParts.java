@@ -128,7 +128,7 @@ final class ReplicaParts {
         this.segments = context.segments().newFolder(folder.segments(), owner);
         this.repair = context.repair()
                 .newRepair(
-                        new ReplicaRepair.Owner(group, folder::epoch, replica::appliedIndex, owner::isCaughtUp),
+                        new ReplicaRepair.Owner(group, folder::epoch, replica::appliedIndex, owner::isCaughtUp, this::refusedBytes, segmentQuorum),
                         segments);
         this.scrub = context.repair().newScrub(segments, repair);
         SnapshotFiles files = new SnapshotFiles(
@@ -258,6 +258,10 @@ final class ReplicaParts {
 
     private boolean isLeading() {
         return batcher.isLeading();
+    }
+
+    private long refusedBytes() {
+        return raft.isStarted() ? raft.guard().bytesRefusedAsLearner() : 0;
     }
 
     private boolean isOnDisk(long index) {

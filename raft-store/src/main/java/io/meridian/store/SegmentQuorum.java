@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.store.segment.repair.ReplicaRepair;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.raft.RaftConfiguration;
@@ -16,9 +17,9 @@ import java.util.stream.Collectors;
 
 /**
  * Tells a voter that is short of space whether a majority has an entry's records without it. Only then may it skip
- * them, because its next snapshot discards the entry. Applier thread only.
+ * them, because its next snapshot discards the entry. {@link #othersHave} is for the applier thread only.
  */
-final class SegmentQuorum {
+final class SegmentQuorum implements ReplicaRepair.Voters {
     /** How long answers are used, and the least pause after the others turned out to be no majority. */
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -47,8 +48,8 @@ final class SegmentQuorum {
         this.nextAttemptNanos = context.clock().nanos();
     }
 
-    /** Whether the replica votes, or is about to. */
-    boolean isVoter() {
+    @Override
+    public boolean includeSelf() {
         RaftConfiguration members = configuration.get();
         return members.shouldVote() || members.voterOn(context.node()).isPresent();
     }
@@ -59,12 +60,12 @@ final class SegmentQuorum {
         if (startedNanos - answeredNanos < VALID_NANOS && isMajority(answers.completeAt(index))) {
             return true;
         }
-        if (isLeading.getAsBoolean() || startedNanos - nextAttemptNanos < 0 || !isMajority(otherVoters())) {
+        if (isLeading.getAsBoolean() || startedNanos - nextAttemptNanos < 0 || !isMajority(others())) {
             return false;
         }
         while (true) {
             answers = context.repair()
-                    .copiesOfWriters(configuration.get().desired().group(), epoch.getAsLong(), otherVoters())
+                    .copiesOfWriters(configuration.get().desired().group(), epoch.getAsLong(), others())
                     .join();
             answeredNanos = context.clock().nanos();
             if (isMajority(answers.completeAt(index))) {
@@ -88,14 +89,16 @@ final class SegmentQuorum {
                 members.desired().voters());
     }
 
-    private Set<String> otherVoters() {
+    @Override
+    public Set<String> others() {
         return voterSets().stream()
                 .flatMap(List::stream)
                 .filter(node -> !node.equals(context.node()))
                 .collect(Collectors.toSet());
     }
 
-    private boolean isMajority(Set<String> nodes) {
+    @Override
+    public boolean isMajority(Set<String> nodes) {
         return voterSets().stream()
                 .allMatch(voters -> voters.stream().filter(nodes::contains).count() > voters.size() / 2);
     }

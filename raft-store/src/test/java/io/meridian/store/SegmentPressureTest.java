@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.engine.segment.Segment;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.StandardOpenOption;
+import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Callable;
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -194,6 +200,66 @@ final class SegmentPressureTest {
             assertThat(TestClient.untilApplied(() -> own, new TestClient().batch("SET k v"))
                             .replies())
                     .containsExactly(Reply.OK);
+        }
+    }
+
+    /** Gives the learner "c" the topics "kept" and "old" of 8 MiB each, and takes it 4 MiB below its reserve. */
+    private static void fillLearner(TopicCluster cluster, SmallDisk disk, Callable<?> whileStopped) throws Exception {
+        cluster.nodes.tuning(cluster.nodes.tuning().withFreeBytesMin(16 * SmallDisk.MIB));
+        cluster.restart("c");
+        writeFeed(cluster, "kept", 8);
+        writeFeed(cluster, "old", 8);
+        cluster.awaitMissing("c");
+        cluster.nodes.stop("c");
+        whileStopped.call();
+        new TestClient().run(cluster.nodes, "SET last 1");
+        disk.fill(28 * SmallDisk.MIB);
+        cluster.nodes.start("c");
+    }
+
+    @Test
+    void aLearnerBelowItsReserveReceivesTheDeletionThatFreesIt() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 192);
+                TopicCluster cluster = withRareSnapshots(List.of("a"), List.of("c"))) {
+            fillLearner(cluster, disk, () -> {
+                cluster.run(new DeleteTopic(Topic.Ref.of("old")));
+                cluster.run(new Maintain());
+                eventually(
+                        "the voter has deleted the file",
+                        () -> cluster.folder("a").names().size() == 1);
+                return null;
+            });
+
+            cluster.awaitMissing("c");
+
+            assertThat(cluster.folder("c").names()).isEqualTo(cluster.folder("a").names());
+        }
+    }
+
+    @Test
+    void aLearnerBelowItsReserveKeepsTheLastIntactCopy() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 192);
+                TopicCluster cluster = withRareSnapshots(List.of("a"), List.of("c"))) {
+            fillLearner(cluster, disk, () -> {
+                // The voter does not know of this damage.
+                for (Segment segment : cluster.segments()) {
+                    try (FileChannel file = FileChannel.open(cluster.file("a", segment), StandardOpenOption.WRITE)) {
+                        file.write(ByteBuffer.wrap("damage".getBytes(StandardCharsets.UTF_8)), segment.length() / 2);
+                    }
+                }
+                return null;
+            });
+
+            cluster.awaitCaughtUp();
+
+            assertThat(cluster.folder("c").names()).hasSize(1);
+            for (Segment segment : cluster.segments()) {
+                for (long offset = 0; offset < segment.endOffset(); offset++) {
+                    assertThat(TopicCluster.fetch(cluster.store("c"), segment, offset)).isNotEmpty();
+                }
+            }
+            disk.free();
+            eventually("the file is fetched again", () -> cluster.folder("c").names().size() == 2);
         }
     }
 

@@ -182,7 +182,17 @@ public final class DiskSpace {
     }
 
     private boolean hadSpaceAsLearner(long bytes) {
-        return freeBytes - reservedBytes.get() - bytes >= 2 * freeBytesMin;
+        return bytesMissingAsLearner(bytes) == 0;
+    }
+
+    /** How much more space a learner needs to accept this many bytes, as of the last refresh. */
+    public long bytesMissingAsLearner(long bytes) {
+        return Math.max(0, 2 * freeBytesMin + reservedBytes.get() + bytes - freeBytes);
+    }
+
+    /** How much a learner frees beyond what it needs, so that it does not stop again at its next entry. */
+    public long learnerMarginBytes() {
+        return freeBytesMin / 8;
     }
 
     /**

@@ -57,10 +57,19 @@ public final class EntryGuard {
      * Whether the replica is rejecting the leader's entries, or the snapshot that it needs first, for lack of disk
      * space.
      */
-    boolean lacksSpace() {
-        if (!disk.hadSpaceForEntries(refusedBytes, raft.configuration().shouldVote())) {
-            return true;
+    public boolean lacksSpace() {
+        return !disk.hadSpaceForEntries(refusedBytes, raft.configuration().shouldVote()) || needsRefusedSnapshot();
+    }
+
+    /** The size of the entries or the snapshot that a learner has rejected for lack of space, and still needs. */
+    public long bytesRefusedAsLearner() {
+        if (raft.configuration().shouldVote()) {
+            return 0;
         }
+        return needsRefusedSnapshot() ? raft.storage().refusedSnapshotBytes() : refusedBytes;
+    }
+
+    private boolean needsRefusedSnapshot() {
         long refused = raft.storage().refusedSnapshotIndex();
         // A snapshot's index also counts Raft's internal entries.
         return refused > state.appliedIndex() && refused > raft.appliedIndex();

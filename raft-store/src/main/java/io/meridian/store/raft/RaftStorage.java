@@ -103,6 +103,10 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         return inbox == null ? 0 : inbox.refusedIndex();
     }
 
+    long refusedSnapshotBytes() {
+        return inbox == null ? 0 : inbox.refusedBytes();
+    }
+
     /** The age of the log write or vote write in progress, whichever is older; 0 if there is none. */
     public long writingNanos() {
         TailLogStorage open = log;

@@ -140,6 +140,18 @@ final class FolderReconciler {
         }
     }
 
+    /** See {@link SegmentFolder#drop}. */
+    synchronized boolean deleteUnlessHeld(SegmentName name, long bytesMax) throws IOException {
+        SegmentFile file = files.acquire(name);
+        if (file == null) {
+            return false;
+        }
+        synchronized (file) {
+            file.release();
+            return holds == 0 && file.size() <= bytesMax && files.delete(file);
+        }
+    }
+
     /** See {@link SegmentFolder#hold}. */
     synchronized SegmentFolder.Hold hold() {
         holds++;

@@ -194,6 +194,22 @@ public final class SegmentFolder implements SegmentSource {
         gaps.fill(database, segment, lost, source);
     }
 
+    /** The segments that the state names; empty while there is no consistent state. */
+    public Optional<SegmentOwner.Listing> listing() {
+        return owner.list();
+    }
+
+    /**
+     * Deletes a segment's file, which makes the segment missing. Returns false if the file is in use or held, or has
+     * later batches than this segment.
+     */
+    public boolean drop(int database, Segment segment) throws IOException {
+        boolean isDeleted = reconciler.deleteUnlessHeld(new SegmentName(database, segment.id()), segment.length());
+        // At once: the next append creates the file again, without the listed content.
+        files.saveListIfStale();
+        return isDeleted;
+    }
+
     /** Keeps all files, also those that the state ceases to name, for a backup or a move. */
     public Hold hold() {
         return reconciler.hold();

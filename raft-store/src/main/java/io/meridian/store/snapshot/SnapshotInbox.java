@@ -37,6 +37,7 @@ public final class SnapshotInbox {
     // The current backoff after a rejection; 0 if the last snapshot received was intact.
     private volatile long backoffNanos;
     private volatile long refusedIndex;
+    private volatile long refusedBytes;
 
     /** @param path the file for the received part */
     public SnapshotInbox(Path path, DiskSpace disk, BooleanSupplier isVoter, NodeClock nodeClock) {
@@ -54,6 +55,11 @@ public final class SnapshotInbox {
     /** The index of the snapshot that was last rejected for lack of space; 0 if there is none. */
     public long refusedIndex() {
         return refusedIndex;
+    }
+
+    /** The space that the snapshot of {@link #refusedIndex} still needed. */
+    public long refusedBytes() {
+        return refusedBytes;
     }
 
     NodeClock clock() {
@@ -84,6 +90,7 @@ public final class SnapshotInbox {
      */
     void requireSpaceFor(long index, long bytes) throws IOException {
         boolean hasSpace = disk.hasSpaceToReceive(bytes, isVoter.getAsBoolean());
+        refusedBytes = bytes;
         refusedIndex = hasSpace ? 0 : index;
         if (!hasSpace) {
             clear();

@@ -66,7 +66,7 @@ public final class NodeRepair implements AutoCloseable {
 
     /** Creates a replica's repair, which must be {@linkplain #open opened} together with its folder. */
     public ReplicaRepair newRepair(ReplicaRepair.Owner owner, SegmentFolder folder) {
-        return new ReplicaRepair(owner, folder, shared);
+        return new ReplicaRepair(owner, folder, this, shared);
     }
 
     public SegmentScrub newScrub(SegmentFolder folder, ReplicaRepair repair) {
@@ -127,6 +127,16 @@ public final class NodeRepair implements AutoCloseable {
                     known.values().removeIf(status -> !status.getIsKnown());
                     return new SegmentCopies(known);
                 });
+    }
+
+    /** The size of the largest entries or snapshot that a learner is refusing for lack of space. Never blocks. */
+    long refusedBytes() {
+        return replicas.values().stream().mapToLong(ReplicaRepair::refusedBytes).max().orElse(0);
+    }
+
+    /** The size of all learners' segment files. */
+    long sheddableBytes() {
+        return replicas.values().stream().mapToLong(ReplicaRepair::sheddableBytes).sum();
     }
 
     /** The ranges of a segment that no responsive node has. Blocks. */

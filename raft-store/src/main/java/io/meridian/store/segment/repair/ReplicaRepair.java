@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment.repair;
 
+import java.util.Set;
 import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.proto.SegmentStatusRequest;
@@ -26,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches one replica's missing segments in the background, newest first. Thread-safe.
+ * Fetches one replica's missing segments in the background, newest first, and has a learner {@linkplain SegmentShedding shed} some
+ * if its disk is full. Thread-safe.
  *
  * <p>It stores no progress of its own: the folder knows which ranges are valid, also after a restart.
  */
@@ -56,7 +58,9 @@ public final class ReplicaRepair {
 
     private final Owner owner;
     private final SegmentFolder folder;
+    private final NodeRepair node;
     private final Shared shared;
+    private final SegmentShedding shedding;
     private final Map<SegmentName, Failures> failures = new ConcurrentHashMap<>();
     private final Object roundLock = new Object();
     private volatile @Nullable Future<?> round;
@@ -68,18 +72,33 @@ public final class ReplicaRepair {
      * The replica that is repaired. None of its functions blocks.
      *
      * @param isCaughtUp false while it replays its log, when its state may name segments that are long deleted
+     * @param refusedBytes the size of the entries or the snapshot that it is refusing for lack of space, or 0
      */
-    public record Owner(String group, LongSupplier epoch, LongSupplier appliedIndex, BooleanSupplier isCaughtUp) {}
+    public record Owner(String group, LongSupplier epoch, LongSupplier appliedIndex, BooleanSupplier isCaughtUp,
+            LongSupplier refusedBytes, Voters voters) {}
+
+    /** The voters of a replica's group: the current and the desired ones. Thread-safe. */
+    public interface Voters {
+        /** Whether the replica votes, or is about to. */
+        boolean includeSelf();
+
+        /** Their nodes, without the replica's own. */
+        Set<String> others();
+
+        boolean isMajority(Set<String> nodes);
+    }
 
     /** What the repairs of a node's replicas share. */
     record Shared(SegmentPeers peers, Throttle throttle, DiskSpace disk, ExecutorService threads, NodeClock clock) {}
 
     private record Failures(int count, long retryNanos) {}
 
-    ReplicaRepair(Owner owner, SegmentFolder folder, Shared shared) {
+    ReplicaRepair(Owner owner, SegmentFolder folder, NodeRepair node, Shared shared) {
         this.owner = owner;
         this.folder = folder;
+        this.node = node;
         this.shared = shared;
+        this.shedding = new SegmentShedding(owner, folder, node, shared);
         this.nextRoundNanos = shared.clock.nanos();
     }
 
@@ -89,12 +108,43 @@ public final class ReplicaRepair {
         if (isClosed || (last != null && !last.isDone())) {
             return;
         }
-        if (folder.lastMissing().isEmpty()) {
+        boolean isComplete = folder.lastMissing().isEmpty();
+        if (isComplete) {
             failures.clear();
             problem = "";
-        } else if (owner.isCaughtUp.getAsBoolean() && shared.clock.nanos() - nextRoundNanos >= 0) {
+        }
+        if (shared.clock.nanos() - nextRoundNanos < 0) {
+            return;
+        }
+        // Even if it has not caught up: after a restart it cannot, for as long as it refuses entries.
+        if (!shared.disk.isAmple() && !folder.isKnownEmpty() && shedding.isDue()) {
+            round = shared.threads.submit(this::shed);
+        } else if (!isComplete && owner.isCaughtUp.getAsBoolean()) {
             round = shared.threads.submit(this::runRound);
         }
+    }
+
+    private void shed() {
+        synchronized (roundLock) {
+            try {
+                if (!isClosed) {
+                    shedding.run();
+                }
+            } catch (IOException | RuntimeException failed) {
+                LOG.debug("group {}: no segment can be shed now: {}", owner.group, failed.toString());
+            }
+            problem = folder.lastMissing().isEmpty() ? "" : NO_SPACE;
+            nextRoundNanos = shared.clock.nanos() + PAUSE_NANOS;
+        }
+    }
+
+    long refusedBytes() {
+        return owner.refusedBytes.getAsLong();
+    }
+
+    /** The size of the files that it may shed. */
+    long sheddableBytes() {
+        return owner.voters.includeSelf() ? 0 : folder.stats().bytes();
     }
 
     private void runRound() {
@@ -138,7 +188,7 @@ public final class ReplicaRepair {
     }
 
     private boolean hasSpaceFor(long bytes) throws IOException {
-        return shared.disk.hasSpaceToReceive(bytes + SPARE_BYTES, false);
+        return shared.disk.hasSpaceToReceive(bytes + SPARE_BYTES + node.refusedBytes(), false);
     }
 
     private boolean isDue(MissingSegment missing) {

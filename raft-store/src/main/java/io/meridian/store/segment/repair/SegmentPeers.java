@@ -106,6 +106,17 @@ final class SegmentPeers implements AutoCloseable {
         return found.gapsBefore(Checkpoint.endOf(location.segment()));
     }
 
+    /** Has one node send verified bytes of a segment, and returns their number; 0 if it lacks them. Blocks. */
+    int readFrom(String node, Location location, long position, int bytesMax) throws IOException {
+        SegmentRequest.Builder request = LocalCopies.requestFor(location);
+        request.getBytesBuilder().setPosition(position).setBytesMax(bytesMax);
+        try {
+            return call(node, request.build()).getData().size();
+        } catch (StatusRuntimeException failed) {
+            throw new IOException("node " + node + " does not send a segment: " + failed.getMessage(), failed);
+        }
+    }
+
     private List<String> nearestFirst(String group) {
         Stream<String> others = peers.nodes().stream()
                 .filter(node -> !node.equals(self))
