@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.rpc.Backoff;
+import java.time.Duration;
 import io.meridian.control.backup.Backups;
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.catalog.DatabaseRecords;
@@ -62,7 +64,10 @@ public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     /** The pause between discovery attempts while the node is not a member. */
-    private static final long DISCOVERY_RETRY_MILLIS = 500;
+    private static final Duration DISCOVERY_RETRY = Duration.ofMillis(500);
+
+    /** Each attempt to bind the ports opens the store again. */
+    private static final Backoff BIND_BACKOFF = Backoff.exponential(DISCOVERY_RETRY, Duration.ofSeconds(15));
 
     private final NodeConfig config;
     private final Optional<SharedResources> given;
@@ -183,7 +188,7 @@ public final class Node implements AutoCloseable {
             waitBecause(discovery.waitReason());
             return false;
         }
-        requireCompatible(found.get().topology());
+        TopologyCheck.requireCompatible(config, found.get().topology());
         Optional<String> notReadyReason =
                 java.util.Objects.requireNonNull(upgrade).run(calls);
         if (notReadyReason.isPresent()) {
@@ -208,17 +213,29 @@ public final class Node implements AutoCloseable {
 
     private void retryUntilServing(Discovery discovery, SharedResources shared) {
         try {
+            int failedBinds = 0;
             while (true) {
+                Duration pause = DISCOVERY_RETRY;
                 synchronized (this) {
-                    if (isClosed) {
-                        return;
-                    }
-                    if (tryServe(discovery, shared)) {
-                        LOG.info("node {} is serving: {}", config.node(), endpoints);
-                        return;
+                    try {
+                        if (isClosed) {
+                            return;
+                        }
+                        if (tryServe(discovery, shared)) {
+                            LOG.info("node {} is serving: {}", config.node(), endpoints);
+                            return;
+                        }
+                    } catch (StartException failed) {
+                        if (failed.exitCode() != ExitCode.UNAVAILABLE) {
+                            throw failed;
+                        }
+                        // Another program may hold the port only briefly, even as the source of a connection.
+                        waitBecause("cannot serve, and keeps trying: " + failed.getMessage());
+                        stopServing(notServing);
+                        pause = Duration.ofNanos(BIND_BACKOFF.delayNanos(failedBinds++, 0));
                     }
                 }
-                Thread.sleep(DISCOVERY_RETRY_MILLIS); // polls: nothing is pushed to a node that is not a member
+                Thread.sleep(pause); // polls: nothing is pushed to a node that does not serve
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -231,37 +248,6 @@ public final class Node implements AutoCloseable {
 
     private static void runInBackground(Runnable task) {
         Thread.ofPlatform().daemon().name("node").start(task);
-    }
-
-    /** Refuses a configuration that contradicts the cluster's topology. */
-    private void requireCompatible(Topology topology) throws StartException {
-        RegionId region = topology.node(config.node()).region();
-        if (!region.equals(config.region())) {
-            throw new StartException(
-                    ExitCode.CONFIG,
-                    "the cluster has node " + config.node() + " in region " + region + ", not in " + config.region());
-        }
-        Seeding seeding = topology.seeding();
-        for (Database database : config.databases().all()) {
-            GroupId first = seeding.firstGroup(database.home(), database.id());
-            if (!first.equals(database.placement().group())) {
-                throw new StartException(
-                        ExitCode.CONFIG,
-                        "database '" + database.name() + "' has the initial group " + first + " in this cluster, but "
-                                + database.placement().group()
-                                + " in the configuration: set its region's 'groups' and its own "
-                                + "'group' to the values that the cluster was bootstrapped with");
-            }
-            if (topology.findGroup(GroupId.parse(topology.layoutOf(database).main()))
-                    .isEmpty()) {
-                throw new StartException(
-                        ExitCode.CONFIG,
-                        "database '" + database.name() + "' has its home in " + database.home()
-                                + ", which has no group " + first + " in the cluster: run 'bin/meridian admin "
-                                + (topology.nodesOf(database.home()).isEmpty() ? "add-region" : "add-group")
-                                + " " + database.home() + "' first");
-            }
-        }
     }
 
     /** Closes the serving components; the admin port reports the reason. */
