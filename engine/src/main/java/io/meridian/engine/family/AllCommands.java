@@ -94,7 +94,9 @@ public final class AllCommands {
                             HashCommands.ALL, //
                             HyperLogLogCommands.ALL, //
                             ImportCommands.ALL, //
-                            RestoreCommands.all(List.of(QueueCommands::pauseRestored, TopicCommands::afterRestore)), //
+                            RestoreCommands.all(List.of(
+                                    keys -> QueueCommands.pauseRestored(keys.hiddenKeys()),
+                                    TopicCommands::afterRestore)), //
                             JsonReads.ALL, //
                             JsonUpdates.ALL, //
                             JsonWrites.ALL, //

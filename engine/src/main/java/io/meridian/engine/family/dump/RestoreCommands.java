@@ -31,7 +31,6 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentKeyspace;
-import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -79,7 +78,7 @@ public final class RestoreCommands {
      *
      * @param onRestored adapt the hidden keys that a restore has loaded, in the step that admits clients again
      */
-    public static List<Command> all(List<Consumer<MeteredKeyspace>> onRestored) {
+    public static List<Command> all(List<Consumer<Keyspace>> onRestored) {
         Stream<Command> staging = Stream.<Command>of(
                         // Unlike LOAD it is not flagged RUNS_COMMANDS, which would wake the database.
                         MERIDIAN.write(
@@ -337,7 +336,7 @@ public final class RestoreCommands {
         }
     }
 
-    private static Mutation unlock(Args args, List<Consumer<MeteredKeyspace>> onRestored) {
+    private static Mutation unlock(Args args, List<Consumer<Keyspace>> onRestored) {
         long id = args.longAt(2);
         long commands = args.longAt(3);
         return (keys, _) -> {
@@ -357,7 +356,7 @@ public final class RestoreCommands {
         };
     }
 
-    private static Mutation swap(Args args, List<Consumer<MeteredKeyspace>> onRestored) {
+    private static Mutation swap(Args args, List<Consumer<Keyspace>> onRestored) {
         long id = args.longAt(2);
         return (keys, _) -> {
             if (!lockOf(keys).isAt(id, Stage.PREPARED)) {
@@ -368,12 +367,12 @@ public final class RestoreCommands {
         };
     }
 
-    private static Reply complete(Keyspace keys, List<Consumer<MeteredKeyspace>> onRestored) {
+    private static Reply complete(Keyspace keys, List<Consumer<Keyspace>> onRestored) {
         RestoreLock now = lockOf(keys);
         Reply released = release(keys, now.at(Stage.RESTORED, now.commands()));
         KeyOwnership partial = keys.partialOwnership();
         if (keys.hiddenBytes() > 0 && (partial == null || partial.isMain())) {
-            onRestored.forEach(adapt -> adapt.accept(keys.hiddenKeys()));
+            onRestored.forEach(adapt -> adapt.accept(keys));
         }
         return released;
     }

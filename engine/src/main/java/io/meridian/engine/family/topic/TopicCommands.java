@@ -4,6 +4,7 @@ package io.meridian.engine.family.topic;
 import static io.meridian.engine.family.operation.OperationCommands.decoded;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.command.Command;
@@ -11,7 +12,6 @@ import io.meridian.engine.family.operation.OperationCommands;
 import io.meridian.engine.family.operation.OperationCommands.Kind;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.script.ScriptBudget;
-import io.meridian.engine.segment.SegmentKeyspace;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
@@ -65,12 +65,16 @@ public final class TopicCommands {
     }
 
     /** Adapts the topics that a restore has loaded into a running database, whose clients have seen later states. */
-    public static void afterRestore(SegmentKeyspace keys) {
-        TopicState state = new TopicState(keys, TopicLimits.DEFAULT, TopicOperations.EXTENSIONS);
+    public static void afterRestore(KeyspaceView keys) {
+        TopicState state = stateOf(keys, TopicLimits.DEFAULT);
         if (state.totals().lastNumber() > 0) {
             var _ = state.apply(new RaiseEpoch());
             // The backup may have the token of the running coordinator, which remembers the replaced groups.
             var _ = state.apply(new CoordinatorOperations.ClaimGroups());
+            if (keys.featureLevel() >= FeatureLevels.LEVEL_4) {
+                // A member that is still running would commit its later position, and so skip new records.
+                CoordinatorOperations.removeMembers(state);
+            }
             if (state.isSplit()) {
                 // A failover may have split the database since the restore checked the backup for change feeds.
                 state.maintainBy(state.nowMillis());

@@ -122,18 +122,24 @@ final class ConsumerGroups {
         change(name, group -> group.plus(members, 0).activeAt(state.nowMillis()));
     }
 
+    /** Removes a group's records, but not its offsets, and returns how many they were. */
+    int removeRecords(String name) {
+        List<GroupRecord> records = recordsOf(name).toList();
+        records.forEach(record -> store(name, new GroupRecord(record.key(), Bytes.EMPTY, 0)));
+        return records.size();
+    }
+
     /** Deletes a group with its records and offsets, and returns how many rows that were. */
     int delete(String name) {
         if (find(name).isEmpty()) {
             return 0;
         }
-        List<GroupRecord> records = recordsOf(name).toList();
-        records.forEach(record -> store(name, new GroupRecord(record.key(), Bytes.EMPTY, 0)));
+        int records = removeRecords(name);
         int offsets = new CommittedOffsets(state).removeAll(name, Key.ROOT);
         tables.remove(GroupTables.GROUPS_BY_EXPIRY, expiryKeyOf(name, find(name).orElseThrow()));
         tables.remove(GroupTables.GROUPS, Key.of(name));
         changeTotals(totals -> totals.plusGroups(-1));
-        return 1 + records.size() + offsets;
+        return 1 + records + offsets;
     }
 
     private static Key expiryKeyOf(String name, ConsumerGroup group) {

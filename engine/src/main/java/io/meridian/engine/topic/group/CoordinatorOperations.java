@@ -35,6 +35,16 @@ public final class CoordinatorOperations {
         }
     }
 
+    /** Removes the members of all groups, which must then join again, and fetch their committed offsets. */
+    public static void removeMembers(TopicState state) {
+        ConsumerGroups groups = new ConsumerGroups(state);
+        groups.from("")
+                .filter(group -> group.value().members() > 0)
+                .map(group -> group.key().firstText())
+                .toList()
+                .forEach(groups::removeRecords);
+    }
+
     /** Records of one group, in the order in which they are replayed. */
     public record GroupRecords(String group, List<GroupRecord> records) {}
 

@@ -15,6 +15,10 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.group.CoordinatorOperations.ClaimGroups;
 import io.meridian.engine.topic.group.CoordinatorOperations.ConfirmClaim;
+import io.meridian.engine.topic.group.CoordinatorOperations.GroupRecords;
+import io.meridian.engine.topic.group.CoordinatorOperations.LoadGroups;
+import io.meridian.engine.topic.group.CoordinatorOperations.WriteGroups;
+import io.meridian.engine.topic.group.GroupRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +48,8 @@ class TopicRestoreTest {
         topics.append("clicks", 0, topics.batch("a", "b"));
         topics.append("clicks", 0, topics.batch("c"));
         fence = topics.run(new ClaimGroups());
+        GroupRecords member = new GroupRecords("g", List.of(new GroupRecord(Bytes.of("key"), Bytes.of("value"), 1)));
+        var _ = topics.run(new WriteGroups(fence, List.of(member), List.of(), List.of(), List.of()));
         batches = topics.batches("clicks", 0);
         DatabaseCursor cursor = topics.redis.state().beginWalk(0);
         while (cursor.take()) {
@@ -126,6 +132,9 @@ class TopicRestoreTest {
                 .isEqualTo(3);
         assertThat(topics.log("clicks", 0).partition().epochs()).hasSize(2);
         assertThatThrownBy(() -> topics.run(new ConfirmClaim(fence))).hasMessageContaining("have changed");
+        // A member that stayed could commit the position that it had before the restore.
+        assertThat(topics.run(new LoadGroups(topics.run(new ClaimGroups()), "")).groups())
+                .containsExactly(new GroupRecords("g", List.of()));
     }
 
     @Test
