@@ -116,7 +116,9 @@ final class OfflineReads {
     }
 
     private boolean isLearnerWithoutSpace() {
-        return raft.isStarted() && !raft.configuration().shouldVote() && raft.guard().lacksSpace();
+        return raft.isStarted()
+                && !raft.configuration().shouldVote()
+                && raft.guard().lacksSpace();
     }
 
     /** During an outage, applies the log up to the persisted commit index; returns whether that has finished. */

@@ -128,7 +128,13 @@ final class ReplicaParts {
         this.segments = context.segments().newFolder(folder.segments(), owner);
         this.repair = context.repair()
                 .newRepair(
-                        new ReplicaRepair.Owner(group, folder::epoch, replica::appliedIndex, owner::isCaughtUp, this::refusedBytes, segmentQuorum),
+                        new ReplicaRepair.Owner(
+                                group,
+                                folder::epoch,
+                                replica::appliedIndex,
+                                owner::isCaughtUp,
+                                this::refusedBytes,
+                                segmentQuorum),
                         segments);
         this.scrub = context.repair().newScrub(segments, repair);
         SnapshotFiles files = new SnapshotFiles(

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import io.meridian.store.segment.repair.ReplicaRepair;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.raft.RaftConfiguration;
+import io.meridian.store.segment.repair.ReplicaRepair;
 import io.meridian.store.segment.repair.SegmentCopies;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import io.meridian.engine.segment.Segment;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.StandardOpenOption;
-import java.nio.channels.FileChannel;
-import java.nio.ByteBuffer;
-import java.util.concurrent.Callable;
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +8,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
@@ -24,11 +19,16 @@ import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.SmallDisk;
 import io.meridian.store.raft.EntryGuard;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -232,7 +232,8 @@ final class SegmentPressureTest {
 
             cluster.awaitMissing("c");
 
-            assertThat(cluster.folder("c").names()).isEqualTo(cluster.folder("a").names());
+            assertThat(cluster.folder("c").names())
+                    .isEqualTo(cluster.folder("a").names());
         }
     }
 
@@ -255,11 +256,14 @@ final class SegmentPressureTest {
             assertThat(cluster.folder("c").names()).hasSize(1);
             for (Segment segment : cluster.segments()) {
                 for (long offset = 0; offset < segment.endOffset(); offset++) {
-                    assertThat(TopicCluster.fetch(cluster.store("c"), segment, offset)).isNotEmpty();
+                    assertThat(TopicCluster.fetch(cluster.store("c"), segment, offset))
+                            .isNotEmpty();
                 }
             }
             disk.free();
-            eventually("the file is fetched again", () -> cluster.folder("c").names().size() == 2);
+            eventually(
+                    "the file is fetched again",
+                    () -> cluster.folder("c").names().size() == 2);
         }
     }
 

@@ -122,16 +122,33 @@ final class StagedRestoresIT {
     }
 
     @Test
-    void belowLevel4ABackupIsLoadedInPlace() throws Exception {
+    void belowLevel4ABackupIsLoadedInPlaceEvenIfItsFilesAreLostMidway() throws Exception {
         try (LocalCluster cluster = start("raft: {level-max: 3}")) {
             BackedUpDatabase database = create(cluster, "capped");
-            var _ = database.run("us-1", "SET saved 1");
+            var _ = database.run("us-1", "TOPIC.ADD clicks saved");
+            for (int i = 0; i < 40; i++) {
+                var _ = database.run("us-1", "SET saved:" + i + " " + MIB);
+            }
             String backup = database.backUp("one");
-            var _ = database.run("us-1", "RENAME saved later");
+            var _ = database.run("us-1", "FLUSHALL", "SET later 1");
+            List<Path> files = database.filesIn(saved());
 
-            database.restore(backup);
+            try (Client client = database.client("us-1")) {
+                var _ = database.requestRestore(backup, 0).ok();
+                Await.until(
+                        "the backup is checked", () -> !client.run("GET later").equals("1"));
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
 
-            assertThat(database.run("us-1", "KEYS *")).containsExactly("[saved]");
+            Await.until("the restore ends or has an error", () -> {
+                var restore = database.lastRestore();
+                return restore.hasNonNull("error")
+                        || !restore.path("state").asText().equals("pending");
+            });
+            assertThat(database.run("us-1", "DBSIZE", "EXISTS later", "XLEN topic:clicks:0"))
+                    .containsExactly("40", "0", "1");
         }
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
-import io.meridian.rpc.Backoff;
-import java.time.Duration;
 import io.meridian.control.backup.Backups;
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.catalog.DatabaseRecords;
@@ -24,14 +22,11 @@ import io.meridian.control.operation.Operators;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.replay.ReplayOperation;
 import io.meridian.control.replay.SurvivingHistory;
-import io.meridian.metadata.Database;
-import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
-import io.meridian.metadata.RegionId;
-import io.meridian.metadata.Seeding;
 import io.meridian.metadata.Topology;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.trace.Tracer;
+import io.meridian.rpc.Backoff;
 import io.meridian.server.admin.AdminServer;
 import io.meridian.server.admin.Health;
 import io.meridian.server.audit.AuditLog;
@@ -47,6 +42,7 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;

@@ -24,6 +24,7 @@ import io.meridian.store.backup.Target;
 import io.meridian.store.backup.UnusableException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -59,6 +60,7 @@ final class BackupStorage implements AutoCloseable {
     private final Optional<Target> target;
     private final String cluster;
     private final String node;
+    private final Path spoolFolder;
 
     /**
      * Receives the commands that load a backup, as {@code RestoreCommands.loadLine} takes them. The arguments are valid
@@ -72,10 +74,22 @@ final class BackupStorage implements AutoCloseable {
         default void lacks(Bytes segmentKey, long fromOffset, long endOffset) {}
     }
 
-    BackupStorage(Optional<Target> target, String cluster, String node) {
+    BackupStorage(Optional<Target> target, String cluster, String node, Path spoolFolder) {
         this.target = target;
         this.cluster = cluster;
         this.node = node;
+        this.spoolFolder = spoolFolder;
+    }
+
+    /** A view that keeps a local copy of each file that it reads, until it is closed. */
+    BackupStorage spooled() {
+        try {
+            return new BackupStorage(
+                    Optional.of(new SpooledTarget(requireTarget(), spoolFolder)), cluster, node, spoolFolder);
+        } catch (IOException failed) {
+            throw JobException.retryable(
+                    "node " + node + " cannot keep a copy of the backup; its log says why", failed);
+        }
     }
 
     String cluster() {
@@ -91,10 +105,11 @@ final class BackupStorage implements AutoCloseable {
     }
 
     private GroupFiles folder(String ofCluster, String name) {
-        return new GroupFiles(
-                target.orElseThrow(() -> JobException.permanent("on node " + node + ", " + Targets.NOT_CONFIGURED)),
-                ofCluster,
-                "_databases/" + name);
+        return new GroupFiles(requireTarget(), ofCluster, "_databases/" + name);
+    }
+
+    private Target requireTarget() {
+        return target.orElseThrow(() -> JobException.permanent("on node " + node + ", " + Targets.NOT_CONFIGURED));
     }
 
     private GroupFiles folderOf(BackupRecord backup) {

@@ -83,7 +83,8 @@ public final class DatabaseBackups implements AutoCloseable {
                 new BackupStorage(
                         settings.map(set -> Targets.open(set.location())),
                         config.cluster(),
-                        config.node().name()),
+                        config.node().name(),
+                        config.data()),
                 node.clock(),
                 Math.clamp(days, 1, DAILY_KEPT_MAX));
         this.jobs = new BackupJobs(context, tickSoon);

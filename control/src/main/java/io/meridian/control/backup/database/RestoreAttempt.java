@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It verifies the backup, locks all groups, and stages the backup beside their contents. Once all have prepared it,
  * each swaps it in. The main group decides the outcome: it is both the first to swap and the first to be cancelled, and
- * accepts only one of the two. Below feature level 4 the groups are emptied instead, and loaded in place.
+ * accepts only one of the two. Below feature level 4 the groups are emptied instead, and loaded in place. They are
+ * then loaded from a local copy of the verified files, because nothing would be left to serve if the target failed.
  */
 final class RestoreAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreAttempt.class);
@@ -66,6 +68,7 @@ final class RestoreAttempt {
     private final RestoreRecord job;
     private final LeaderTasks.Tenure tenure;
     private final long id;
+    private @Nullable BackupStorage spooled;
 
     /** @param main the local replica of the layout's main group */
     RestoreAttempt(
@@ -85,6 +88,20 @@ final class RestoreAttempt {
     }
 
     void run() {
+        try {
+            restore();
+        } finally {
+            if (spooled != null) {
+                spooled.close();
+            }
+        }
+    }
+
+    private BackupStorage storage() {
+        return spooled == null ? context.storage() : spooled;
+    }
+
+    private void restore() {
         // By group, the main group first.
         Map<String, RestoreLock> locks = new LinkedHashMap<>();
         layout.groups().forEach(group -> locks.put(group, callsTo(group).status()));
@@ -203,13 +220,18 @@ final class RestoreAttempt {
         }
         // The keys are written twice: to the log, and to the snapshot that replaces it.
         long diskBytes = backup.getPartsList().stream()
-                .mapToLong(part -> 2 * part.getBytes() + part.getSegmentBytes())
+                .mapToLong(part -> 2 * part.getBytes()
+                        + part.getSegmentBytes()
+                        + (isInPlace ? part.getBytes() + part.getSegmentBytes() : 0))
                 .sum();
         if (!context.store().hasDiskSpaceFor(diskBytes)) {
             throw JobException.permanent("the nodes lack " + diskBytes + " bytes of disk space for the restore");
         }
+        if (isInPlace) {
+            spooled = context.storage().spooled();
+        }
         SavedTopics topics = new SavedTopics();
-        backup.getPartsList().forEach(part -> context.storage().read(backup, part, 0, level, topics));
+        backup.getPartsList().forEach(part -> storage().read(backup, part, 0, level, topics));
         verifyTopics(topics, slackDivisor);
     }
 
@@ -313,7 +335,7 @@ final class RestoreAttempt {
 
     private void load(Map<String, GroupLoader> loaders, long salt) {
         for (BackupPartRecord part : job.getBackup().getPartsList()) {
-            context.storage().read(job.getBackup(), part, salt, FeatureLevels.KNOWN.highest(), (number, args) -> {
+            storage().read(job.getBackup(), part, salt, FeatureLevels.KNOWN.highest(), (number, args) -> {
                 // Every group has the functions. Each other command names its key first.
                 boolean isHidden = number >= HiddenKeyspace.NUMBER;
                 if (!isHidden && args.getFirst().isWord("FUNCTION")) {

@@ -535,7 +535,7 @@ public final class RdbImport {
         }
     }
 
-    /** Skips over the data that follows a module's ID (rdb.c, rdbLoadCheckModuleValue); returns its longest item's size. */
+    /** Skips the data after a module's ID (rdb.c, rdbLoadCheckModuleValue); returns its longest item's size. */
     private long skipModuleData() throws IOException {
         long longest = 0;
         for (long kind = in.count(); kind != 0; kind = in.count()) {

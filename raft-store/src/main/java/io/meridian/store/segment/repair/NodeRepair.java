@@ -131,12 +131,17 @@ public final class NodeRepair implements AutoCloseable {
 
     /** The size of the largest entries or snapshot that a learner is refusing for lack of space. Never blocks. */
     long refusedBytes() {
-        return replicas.values().stream().mapToLong(ReplicaRepair::refusedBytes).max().orElse(0);
+        return replicas.values().stream()
+                .mapToLong(ReplicaRepair::refusedBytes)
+                .max()
+                .orElse(0);
     }
 
     /** The size of all learners' segment files. */
     long sheddableBytes() {
-        return replicas.values().stream().mapToLong(ReplicaRepair::sheddableBytes).sum();
+        return replicas.values().stream()
+                .mapToLong(ReplicaRepair::sheddableBytes)
+                .sum();
     }
 
     /** The ranges of a segment that no responsive node has. Blocks. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment.repair;
 
-import java.util.Set;
 import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.proto.SegmentStatusRequest;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches one replica's missing segments in the background, newest first, and has a learner {@linkplain SegmentShedding shed} some
- * if its disk is full. Thread-safe.
+ * Fetches one replica's missing segments in the background, newest first. On a learner with a full disk, it
+ * {@linkplain SegmentShedding sheds} some instead. Thread-safe.
  *
  * <p>It stores no progress of its own: the folder knows which ranges are valid, also after a restart.
  */
@@ -74,8 +74,13 @@ public final class ReplicaRepair {
      * @param isCaughtUp false while it replays its log, when its state may name segments that are long deleted
      * @param refusedBytes the size of the entries or the snapshot that it is refusing for lack of space, or 0
      */
-    public record Owner(String group, LongSupplier epoch, LongSupplier appliedIndex, BooleanSupplier isCaughtUp,
-            LongSupplier refusedBytes, Voters voters) {}
+    public record Owner(
+            String group,
+            LongSupplier epoch,
+            LongSupplier appliedIndex,
+            BooleanSupplier isCaughtUp,
+            LongSupplier refusedBytes,
+            Voters voters) {}
 
     /** The voters of a replica's group: the current and the desired ones. Thread-safe. */
     public interface Voters {
