@@ -112,7 +112,8 @@ final class FolderHolds {
         }
         LastLoads checked = loads.getOrDefault(database.id(), Map.of()).get(group);
         if (checked == null) {
-            throw new ReplayStoppedException("database " + database.name() + " has moved meanwhile");
+            throw new ReplayStoppedException("database " + database.name() + " has moved to group " + group
+                    + " meanwhile, or that group did not answer");
         }
         // With it, the group refuses the writes after a rotation that this node has not heard of.
         long generation = database.isManaged() ? database.tokenGeneration() : Provenance.NONE;

@@ -2,10 +2,12 @@
 package io.meridian.control.replay;
 
 import com.google.protobuf.ByteString;
+import io.meridian.control.common.ControlException;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
+import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.store.lost.Baseline;
@@ -189,7 +191,18 @@ public final class SurvivingHistory {
         /** The last restore and import in each of a database's groups. Blocks. */
         Map<String, LastLoads> lastLoadsOf(Database database) {
             Map<String, LastLoads> all = new HashMap<>();
-            groups.layoutOf(database).groups().forEach(group -> all.put(group, lastLoadsIn(group, database)));
+            Layout layout = groups.layoutOf(database);
+            for (String group : layout.groups()) {
+                try {
+                    all.put(group, lastLoadsIn(group, database));
+                } catch (ControlException unanswered) {
+                    // Another group stops the replay only at a write to its keys.
+                    if (group.equals(layout.main())
+                            || origin.filter(lost -> lost.group().equals(group)).isPresent()) {
+                        throw unanswered;
+                    }
+                }
+            }
             return all;
         }
 
