@@ -29,8 +29,7 @@ public sealed interface Reply extends Response {
     /** Rejects a command whose reply would have too many items; a write must check before it changes anything. */
     static void checkItems(long items) {
         if (items > ITEMS_MAX) {
-            throw new CommandException(
-                    "ERR the reply would have more than " + ITEMS_MAX + " items: ask for less at a time");
+            throw new CommandException(Errors.TOO_MANY_ITEMS);
         }
     }
 
@@ -40,7 +39,7 @@ public sealed interface Reply extends Response {
     /** Rejects a command whose reply has grown beyond {@link #BYTES_MAX}. */
     static void checkBytes(long bytes) {
         if (bytes > BYTES_MAX) {
-            throw new CommandException("ERR the reply would take more than 64 MiB: ask for less at a time");
+            throw new CommandException(Errors.TOO_MANY_BYTES);
         }
     }
 

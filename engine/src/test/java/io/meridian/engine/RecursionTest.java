@@ -44,6 +44,7 @@ class RecursionTest {
     private static final String TRANSACTION = "transactions do not nest";
     private static final String SYNTAX = "the only input is the resource command-syntax.txt";
     private static final String ONCE = "delegates once, to an instance that does not delegate";
+    private static final String INVERSE = "a change only records its inverse, which runs later and records nothing";
     private static final String TYPES = "follows the declarations of records, none of which contains itself";
 
     /** By class. If this test fails for new code, give it a depth limit and then add a line here. */
@@ -68,7 +69,6 @@ class RecursionTest {
             entry("LostCancels", TRANSACTION),
             entry("ReadExecution", TRANSACTION),
             entry("Transaction", TRANSACTION),
-            entry("TransactionRun", TRANSACTION),
             entry("LuaReplies", REPLY),
             entry("ReplyCodec", REPLY),
             entry("RetainedReply", REPLY),
@@ -83,6 +83,9 @@ class RecursionTest {
             entry("JsonBuilder", ONCE),
             entry("RdbReader", ONCE),
             entry("TokenCheck", ONCE),
+            entry("ChunkDeque", INVERSE),
+            entry("FieldTable", INVERSE),
+            entry("SortedEntries", INVERSE),
             entry("Argument", SYNTAX),
             entry("SyntaxParser", SYNTAX));
 

@@ -21,10 +21,13 @@ import io.meridian.engine.entry.CorruptEntryException;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Savepoint;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.report.ScriptReport;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.segment.SegmentKeyspace;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,10 +44,18 @@ final class Executor {
     private static final Reply.Failure TOO_MUCH_WORK = Errors.execAborted(
             "its commands would exceed the database's step limit; nothing was applied, send fewer in a transaction");
 
+    /** The reply to a transaction that is refused whole for lack of memory. */
+    static final Reply.Failure OUT_OF_MEMORY = Errors.execAborted(Errors.OUT_OF_MEMORY.line());
+
+    private static final Reply.Failure TOO_LONG =
+            Errors.execAborted("its commands took too long; nothing was applied, send fewer in a transaction");
+
     private final CommandTable commands;
     private final GroupKeys keys;
     private boolean hadProcedure;
     private int itemBytes;
+    // Whether the item would be half applied if one of its commands were refused now.
+    private boolean isUnderWay;
     private @Nullable WriteOutcomes outcomes;
 
     Executor(CommandTable commands, GroupKeys keys) {
@@ -130,7 +141,10 @@ final class Executor {
                     && !RequestPolicy.isServed(partial, write.spec(), line)) {
                 return Errors.KEYS_MOVING;
             }
-            return run(write.parser().parseAgain(line), database, number, at, isFull);
+            Command.Action action = write.parser().parseAgain(line);
+            return write.spec().family() == Family.SCRIPTING && write.spec().has(Flag.RUNS_COMMANDS)
+                    ? runOrRollBack(action, database, number, at, isFull)
+                    : run(action, database, number, at, isFull);
         }
         throw new CorruptEntryException("not a write command: " + line.textAt(0));
     }
@@ -155,8 +169,53 @@ final class Executor {
         outcomes = recorder;
     }
 
-    /** Runs a parsed write. */
-    Reply run(Command.Action action, int database, int number, EntryContext at, boolean isFull) {
+    /**
+     * Runs a transaction or script. From feature level 4, its writes are undone if it reaches a limit that Redis does
+     * not have. Other errors undo nothing, as in Redis.
+     */
+    Reply runOrRollBack(Command.Action action, int database, int number, EntryContext at, boolean isFull) {
+        if (keys.featureLevel() < FeatureLevels.LEVEL_4) {
+            return run(action, database, number, at, isFull);
+        }
+        boolean hasSeveralCommands = action instanceof Transaction transaction
+                && transaction.commands().size() > 1;
+        isUnderWay = hasSeveralCommands;
+        Savepoint savepoint = Savepoint.open(keys, database);
+        Reply reply = run(action, database, number, at, isFull);
+        Reply.Failure limit = keys.scriptWork().limitReached();
+        if (limit == null) {
+            savepoint.commit();
+            return reply;
+        }
+        savepoint.rollBack();
+        if (outcomes != null) {
+            outcomes.rolledBack();
+        }
+        if (hasSeveralCommands) {
+            return limit.equals(Transaction.TOO_LONG) || limit.equals(ReadExecution.READS_TOO_LONG)
+                    ? TOO_LONG
+                    : Errors.execAborted(limit.line());
+        }
+        // A lone command keeps its own error, because a REST request with an idempotency key is such a transaction.
+        return action instanceof Transaction && reply instanceof Reply.Array replies
+                ? new Reply.Array(List.of(errorOf(replies.items().getFirst(), limit)))
+                : errorOf(reply, limit);
+    }
+
+    /** The reply of a command that was rolled back. A script may have caught the error, and returned anything. */
+    private static Reply errorOf(Reply reply, Reply.Failure limit) {
+        return ScriptReport.removedFrom(reply) instanceof Reply.Failure own
+                        && own.code().equals(limit.code())
+                ? reply
+                : limit;
+    }
+
+    /** Whether the item has reached a limit, so that its writes have been undone or will be. */
+    boolean rollsBack() {
+        return keys.featureLevel() >= FeatureLevels.LEVEL_4 && keys.scriptWork().limitReached() != null;
+    }
+
+    private Reply run(Command.Action action, int database, int number, EntryContext at, boolean isFull) {
         return outcomes == null
                 ? runAction(action, database, number, at, isFull)
                 : outcomes.observe(() -> runAction(action, database, number, at, isFull));
@@ -175,10 +234,7 @@ final class Executor {
                     hadProcedure = true;
                     NestedExecution execution =
                             new NestedExecution(database, number, at, isFull, procedure instanceof Transaction);
-                    Reply reply =
-                            procedure instanceof Transaction transaction && keys.featureLevel() >= FeatureLevels.LEVEL_4
-                                    ? runToEnd(transaction, execution, viewOf(database, 0, at))
-                                    : procedure.in(execution);
+                    Reply reply = procedure.in(execution);
                     keys.scriptWork().chargeUnits(execution.keys().workUnits());
                     yield reply;
                 }
@@ -188,13 +244,6 @@ final class Executor {
         } finally {
             keys.isAtomic(wasAtomic);
         }
-    }
-
-    private Reply runToEnd(Transaction transaction, Execution execution, KeyspaceView sizes) {
-        return transaction.in(
-                execution,
-                () -> new TransactionRun(commands, keys)
-                        .run(transaction, TransactionCost.of(transaction, commands, sizes), execution));
     }
 
     private boolean exceedsStepLimit(Transaction transaction, int database, EntryContext at) {
@@ -254,6 +303,19 @@ final class Executor {
         @Override
         public <T> T amongOtherDatabases(Supplier<T> work) {
             return keys.readers().amongOtherDatabases(DatabaseIds.ownerOf(database), work);
+        }
+
+        @Override
+        public boolean mustRollBack() {
+            return rollsBack();
+        }
+
+        /** A refusal of a script's command is harmless before its first write, and the script may catch it. */
+        @Override
+        void failed(Reply.Failure error) {
+            if (isUnderWay && Errors.isLimit(error)) {
+                var _ = keys.scriptWork().reachLimit(error);
+            }
         }
 
         @Override
@@ -340,11 +402,11 @@ final class Executor {
             if (refusesWrites || (writes == 0 && !allowsOom && lacksMemory(spec, isFull))) {
                 return Errors.OUT_OF_MEMORY;
             }
-            // A transaction's own replies are bounded by its ReplyBudget, and its messages by its length.
-            keys.budget()
-                    .limitsReplies(!isRehearsed
-                            || spec.has(Flag.RUNS_COMMANDS)
-                            || keys.featureLevel() < FeatureLevels.LEVEL_4);
+            Savepoint savepoint = keys.savepoint();
+            // Such a command loads or removes scripts. One that EVAL has cached may stay.
+            if (savepoint != null && spec.family() == Family.SCRIPTING && !spec.has(Flag.RUNS_COMMANDS)) {
+                savepoint.beforeChange(Savepoint.Auxiliary.SCRIPTS);
+            }
             keys.effects().event(spec.event());
             EntryContext own = new EntryContext(at.index(), at.epochMillis(), at.draw(writes++));
             Command.Action parsed = action.get();
@@ -354,6 +416,7 @@ final class Executor {
             boolean wasOpen = keys.readers().excludeOtherDatabases();
             Reply reply = Executor.this.run(parsed, database, number, own, isFull);
             keys.budget().recordWrite();
+            isUnderWay |= !(reply instanceof Reply.Failure);
             if (outcomes != null) {
                 outcomes.ranNested(spec, reply);
             }

@@ -210,7 +210,7 @@ final class Items {
             return withoutAddedSteps(known, transaction);
         }
         if (!executor.admits(transaction, database, at, isFull)) {
-            return TransactionRun.OUT_OF_MEMORY;
+            return Executor.OUT_OF_MEMORY;
         }
         // A transaction runs completely or not at all.
         if (keys.scriptWork().isSpent() && has(transaction, spec -> spec.family() == Family.SCRIPTING)) {
@@ -225,8 +225,8 @@ final class Items {
             return refusal;
         }
         long before = keys.version();
-        Reply reply = executor.run(transaction, database, 0, at, isFull);
-        if (idempotent != null) {
+        Reply reply = executor.runOrRollBack(transaction, database, 0, at, isFull);
+        if (idempotent != null && !executor.rollsBack()) {
             Reply plain = ScriptReport.removedFrom(reply);
             if (!hasRefusedAll(transaction, plain, keys.version() == before)) {
                 keep(idempotent, plain, database, at);
@@ -279,7 +279,7 @@ final class Items {
         if (known == null) {
             if (DatabaseIds.isCreated(database) && keys.budget().isOverdrawn()) {
                 // Even a deletion would add its key and its reply.
-                return TransactionRun.OUT_OF_MEMORY;
+                return Executor.OUT_OF_MEMORY;
             }
             return table.isFull(request.memoryBytesMax()) ? TOO_MANY_REQUESTS : null;
         }

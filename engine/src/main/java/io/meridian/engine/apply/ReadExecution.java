@@ -40,8 +40,8 @@ public class ReadExecution implements Execution {
     private static final Reply.Failure READ_ONLY =
             new Reply.Failure("ERR Write commands are not allowed from read-only scripts.");
 
-    /** Only reads are skipped at the step limit: skipping writes would apply half of a transaction. */
-    private static final Reply.Failure READS_TOO_LONG = new Reply.Failure(
+    /** Only reads stop at the step limit: below feature level 4, skipping writes would apply half of a transaction. */
+    static final Reply.Failure READS_TOO_LONG = new Reply.Failure(
             "ERR the reads before this one took too long: it was not run, send fewer in a transaction");
 
     private static final Reply.Failure NOT_IMPORTED = new Reply.Failure("ERR an import takes no such command");
@@ -131,17 +131,27 @@ public class ReadExecution implements Execution {
     @Override
     public final Reply run(int number, Args line) {
         Command command = commands.requireAgain(line);
-        return switch (command) {
-            // Each read gets its own view, and so its own random seed.
-            case Command.Read read ->
-                keys.scriptWork().exceedsStepLimit(keys.workUnits())
-                        ? READS_TOO_LONG
-                        : budget.replicated(read.parser().parseAgain(line), keys.numbered(number));
-            case Command.Write write ->
-                budget.written(write(write.spec(), number, () -> write.parser().parseAgain(line)));
-            case Command.Local _ ->
-                throw new CorruptEntryException("connection-local command in a transaction: " + line.textAt(0));
-        };
+        Reply reply =
+                switch (command) {
+                    // Each read gets its own view, and so its own random seed.
+                    case Command.Read read ->
+                        keys.scriptWork().exceedsStepLimit(keys.workUnits())
+                                ? keys.scriptWork().reachLimit(READS_TOO_LONG)
+                                : budget.replicated(read.parser().parseAgain(line), keys.numbered(number));
+                    case Command.Write write ->
+                        budget.written(
+                                write(write.spec(), number, () -> write.parser().parseAgain(line)));
+                    case Command.Local _ ->
+                        throw new CorruptEntryException("connection-local command in a transaction: " + line.textAt(0));
+                };
+        if (reply instanceof Reply.Failure failure) {
+            if (ReplyBudget.isRefusal(failure)) {
+                var _ = keys.scriptWork().reachLimit(ReplyBudget.SPENT);
+            } else if (!command.spec().has(Flag.RUNS_COMMANDS) || failure.equals(Errors.OUT_OF_MEMORY)) {
+                failed(failure);
+            }
+        }
+        return reply;
     }
 
     /** Runs a script's command. Its reply is not charged here, because it counts towards the script's own memory. */
@@ -155,9 +165,13 @@ public class ReadExecution implements Execution {
             if (observer != null && known.isPresent()) {
                 observer.rejected(known.get());
             }
+            failed(refused.reply());
             return refused.reply();
         }
         Reply reply = call(command, number, line);
+        if (reply instanceof Reply.Failure failure) {
+            failed(failure);
+        }
         if (observer != null) {
             if (command instanceof Command.Write && (reply.equals(READ_ONLY) || reply.equals(Errors.OUT_OF_MEMORY))) {
                 observer.rejected(command.spec());
@@ -227,6 +241,9 @@ public class ReadExecution implements Execution {
             throw new CommandException(denied.line());
         });
     }
+
+    /** Receives the error of each command, but not one that a script returns. */
+    void failed(Reply.Failure error) {}
 
     /** Reserves memory for a script's write, given its bytes and argument count; throws if there is not enough. */
     void reserveForScriptWrite(Spec spec, long bytes, int argCount) {}

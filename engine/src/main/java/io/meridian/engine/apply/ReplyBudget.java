@@ -64,6 +64,13 @@ public final class ReplyBudget {
         this.applied = applied;
     }
 
+    /** Whether a transaction's budget has put this error in the place of a reply. */
+    // Compares references, because a script can return an equal error.
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isRefusal(Reply.Failure error) {
+        return error == SPENT || error == APPLIED_IN_TRANSACTION;
+    }
+
     /** Creates the budget of an entry's writes. */
     static ReplyBudget ofEntry() {
         return new ReplyBudget(ENTRY_BYTES_MAX, APPLIED_IN_ENTRY);

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Predicts the work units of a transaction's writes from the sizes of their keys. Writes cannot be undone, so only a
- * transaction that has not started can be rejected whole. Changing the estimate needs a feature level.
+ * Predicts the work units of a transaction's writes from the sizes of their keys, so that a created database's
+ * oversized transaction is rejected before it has cost its group any time. Changing the estimate needs a feature level.
  */
 final class TransactionEstimate {
     /** The work units of any command: it takes about a microsecond. */

@@ -61,6 +61,12 @@ public final class WriteOutcomes {
         hasBarrier |= spec.isClientBarrier() && !isFailure(reply);
     }
 
+    /** Records that all writes of the item have been undone. */
+    void rolledBack() {
+        hasPartialFailure = false;
+        hasBarrier = false;
+    }
+
     void endItem(Reply reply, List<Publication.Result> published) {
         outcomes.add(
                 new Outcome(ScriptReport.removedFrom(reply), hasPartialFailure, hasBarrier, List.copyOf(published)));

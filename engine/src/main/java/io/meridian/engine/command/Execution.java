@@ -50,6 +50,11 @@ public interface Execution {
         return work.get();
     }
 
+    /** Whether a limit has been reached and all writes will be undone, so that further commands are pointless. */
+    default boolean mustRollBack() {
+        return false;
+    }
+
     /** Why ACL rules would make {@link #call} reject a command; empty if it is allowed. */
     Optional<Denial> denial(Spec spec, Args line);
 

@@ -13,7 +13,6 @@ import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.placement.KeyOwnership;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +40,10 @@ public record Transaction(
     public record IdempotencyKey(Bytes key, long content, long memoryBytesMax) {}
 
     /**
-     * The work units after which a transaction's remaining reads are skipped, and below feature level 4 its writes too:
-     * a few seconds, during which the group is locked. Changing it needs a feature level.
+     * The work units after which a transaction's remaining commands are skipped, and from feature level 4 its earlier
+     * writes are rolled back: a few seconds, during which the group is locked. Changing it needs a feature level.
      */
-    public static final long WORK_UNITS_MAX = 1 << 26;
+    static final long WORK_UNITS_MAX = 1 << 26;
 
     /** The error for a command that was skipped for that reason. */
     public static final Reply.Failure TOO_LONG = new Reply.Failure(
@@ -53,11 +52,6 @@ public record Transaction(
     /** Runs the commands; if a watched key has changed, runs nothing and returns nil. */
     @Override
     public Reply in(Execution execution) {
-        return in(execution, () -> run(execution));
-    }
-
-    /** Like {@link #in(Execution)}, with another way to run the commands. */
-    public Reply in(Execution execution, Supplier<Reply> run) {
         if (!isServed(execution)) {
             return Errors.KEYS_MOVING;
         }
@@ -66,7 +60,7 @@ public record Transaction(
                 return Reply.NIL_ARRAY;
             }
         }
-        return execution.amongOtherDatabases(run);
+        return execution.amongOtherDatabases(() -> run(execution));
     }
 
     private Reply run(Execution execution) {
@@ -77,10 +71,13 @@ public record Transaction(
                     switch (step) {
                         case Queued queued ->
                             execution.workUnits() - before > WORK_UNITS_MAX
-                                    ? TOO_LONG
+                                    ? execution.keys().scriptWork().reachLimit(TOO_LONG)
                                     : execution.run(queued.number(), queued.args());
                         case Refused refused -> refused.error();
                     });
+            if (execution.mustRollBack()) {
+                break;
+            }
         }
         return new Reply.Array(replies);
     }

@@ -302,6 +302,28 @@ public final class AuxiliaryState {
         }
     }
 
+    /** Copies a part of a database's state, and returns the action that restores it from that copy. */
+    Runnable restorer(int database, Savepoint.Auxiliary part) {
+        return switch (part) {
+            case SCRIPTS -> {
+                ScriptCache.Frozen saved = scripts(database).frozen();
+                yield () -> scriptsToChange(database).restore(saved);
+            }
+            case USERS -> {
+                AclUsers saved = users(database).copy();
+                yield () -> users(database, saved);
+            }
+            case USAGE -> {
+                QueueUsage queue = queueUsage(database);
+                TopicUsage topics = topicUsages.get(database);
+                yield () -> {
+                    queueUsage(database, queue);
+                    topicUsages.compute(database, (_, _) -> topics);
+                };
+            }
+        };
+    }
+
     void usage(int database, UsageByDay moved) {
         usages.put(database, moved);
     }

@@ -138,6 +138,20 @@ public final class Databases {
         }
     }
 
+    /** Puts another table, or none, in the place of a numbered database's, and counts the difference. */
+    void replace(DatabaseKeys owner, int number, @Nullable NumberedKeys keys) {
+        NumberedKeys old = owner.numbered[number];
+        if (old != null) {
+            owner.count(-old.table.size(), -old.memoryBytes());
+            owner.numbered[number] = null;
+        }
+        if (keys != null) {
+            owner.count(keys.table.size(), keys.memoryBytes());
+            set(owner, number, keys);
+        }
+        owner.reschedule();
+    }
+
     /** Installs a table from a snapshot. */
     void load(KeysLoader.Table loaded) {
         DatabaseKeys owner = findOrAdd(loaded.database());

@@ -27,7 +27,12 @@ public final class Flushes {
         if (group.at(database, number).table.size() > 0) {
             recordFlush(database, number);
             group.capture().reset(database, number, FeedChanges.Reset.FLUSHDB);
-            drop(database, number);
+            Savepoint savepoint = group.savepoint();
+            if (savepoint == null) {
+                drop(database, number);
+            } else {
+                savepoint.flush(databases.findOrAdd(database), number, group.at(database, number));
+            }
         }
     }
 
@@ -81,6 +86,10 @@ public final class Flushes {
         recordFlush(database, other);
         NumberedKeys first = group.atToChange(database, one);
         DatabaseKeys owner = databases.findOrAdd(database);
+        Savepoint savepoint = group.savepoint();
+        if (savepoint != null) {
+            savepoint.beforeTablesChange(owner);
+        }
         owner.markChanged();
         databases.set(owner, one, group.atToChange(database, other));
         databases.set(owner, other, first);

@@ -548,6 +548,15 @@ public final class GroupKeys {
                 : keys == null ? at(database, number) : keys;
     }
 
+    InPlaceChanges inPlace() {
+        return inPlace;
+    }
+
+    /** Null unless a transaction or script runs that may be rolled back. */
+    public @Nullable Savepoint savepoint() {
+        return inPlace.savepoint;
+    }
+
     public Flushes flushes() {
         return flushes;
     }

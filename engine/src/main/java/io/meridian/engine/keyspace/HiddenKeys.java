@@ -138,7 +138,12 @@ final class HiddenKeys implements MeteredKeyspace {
     @Override
     public void meterProduced(BatchHeader header) {
         requireMutation();
-        group.databases().topics.produced(header);
+        Savepoint savepoint = group.savepoint();
+        if (savepoint == null) {
+            group.databases().topics.produced(header);
+        } else {
+            savepoint.onCommit(() -> group.databases().topics.produced(header));
+        }
         TopicUsage usage = group.auxiliary().topicUsage(view.database).orElse(TopicUsage.NONE);
         group.auxiliary()
                 .topicUsage(view.database, usage.plusProduced(header.recordCount(), header.totalBytes(), nowMillis()));

@@ -195,6 +195,9 @@ final class NumberedKeys {
         int tag = table.tagOf(key);
         save(tag, key);
         Object old = table.put(tag, key, slot, stamps);
+        if (inPlace.savepoint != null) {
+            inPlace.savepoint.replaced(this, key, old, false);
+        }
         count(old == null ? 1 : 0, Slot.memoryBytes(slot) - (old == null ? 0 : Slot.memoryBytes(old)));
         if (old == null) {
             fieldExpiries.add(NO_ADDRESS, slot);
@@ -211,6 +214,15 @@ final class NumberedKeys {
 
     @Nullable
     Object remove(Bytes key) {
+        return remove(key, true);
+    }
+
+    /** Removes a key for a rollback, outside the removal history: replicas may differ in the keys that they save. */
+    void discard(Bytes key) {
+        var _ = remove(key, false);
+    }
+
+    private @Nullable Object remove(Bytes key, boolean isInHistory) {
         int tag = table.tagOf(key);
         if (part != null) {
             part.beforeChange(tag, key);
@@ -218,11 +230,14 @@ final class NumberedKeys {
         Object old = table.remove(tag, key);
         if (old != null) {
             recordOutboundChange(tag, key);
-            if (index == null) {
-                removals.removed(tag, Slot.version(old));
-            } else {
+            if (inPlace.savepoint != null) {
+                inPlace.savepoint.replaced(this, key, old, true);
+            }
+            if (index != null) {
                 index.remove(key);
                 afterHiddenChange(key, old, null);
+            } else if (isInHistory) {
+                removals.removed(tag, Slot.version(old));
             }
             count(-1, -Slot.memoryBytes(old));
             fieldExpiries.remove(NO_ADDRESS, old);
@@ -262,11 +277,14 @@ final class NumberedKeys {
         return removed;
     }
 
-    /** Prepares an entry for an in-place change: saves it for a running snapshot, and records its size. */
+    /** Prepares an entry for an in-place change: saves it for a snapshot or rollback, and records its size. */
     void beforeChange(Bytes key, KeyEntry entry) {
         owner.markChanged();
         if (part != null || outbound != null) {
             save(table.tagOf(key), key);
+        }
+        if (inPlace.savepoint != null) {
+            inPlace.savepoint.beforeChange(this, entry);
         }
         inPlace.beforeChange(entry);
     }
@@ -350,6 +368,9 @@ final class NumberedKeys {
 
     /** Remembers the size of each entry that the running mutation changes in place, to account for its growth. */
     static final class InPlaceChanges {
+        /** Set while a transaction or script runs that may be rolled back. */
+        @Nullable
+        Savepoint savepoint;
 
         // The entries that the running mutation may change in place, each with its last accounted size.
         private @Nullable KeyEntry[] open = new @Nullable KeyEntry[4];

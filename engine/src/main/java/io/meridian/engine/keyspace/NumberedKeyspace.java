@@ -127,6 +127,10 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
         if (slot instanceof KeyEntry entry) {
             StringValue old = Slot.typed(slot, StringValue.class);
             held().beforeChange(key, entry);
+            Savepoint savepoint = keys.savepoint();
+            if (savepoint != null) {
+                savepoint.beforeOverwrite(old, offset, patch.length());
+            }
             StringValue changed = old.written(offset, patch);
             entry.value = changed;
             changed(key, entry);
@@ -281,14 +285,23 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
         keys.changed(database, number(), key, event);
     }
 
+    private void beforeChange(Savepoint.Auxiliary part) {
+        Savepoint savepoint = keys.savepoint();
+        if (savepoint != null) {
+            savepoint.beforeChange(part);
+        }
+    }
+
     @Override
     public MeteredKeyspace hiddenKeys() {
+        beforeChange(Savepoint.Auxiliary.USAGE);
         return new HiddenKeys(this, version);
     }
 
     @Override
     public AclUsers usersToChange() {
         requireMain();
+        beforeChange(Savepoint.Auxiliary.USERS);
         return keys.auxiliary().usersToChange(database);
     }
 

@@ -27,9 +27,12 @@ public final class EntryBudget {
 
     /**
      * How far one script or transaction may grow the data beyond the free memory and its own length. Changing this or
-     * the next two constants needs a feature level.
+     * the next three constants needs a feature level.
      */
     static final long OVERDRAFT_BYTES = 32L << 20;
+
+    /** How much replaced or removed data a savepoint may keep before that counts as growth. */
+    private static final long RETAINED_BYTES_FREE = TAKEN_BYTES_MAX;
 
     /** Only scripts with arguments this short may use the reserve, so that it is left for cleanup scripts. */
     private static final long RESERVE_ARGUMENT_BYTES_MAX = 16 << 10;
@@ -81,7 +84,6 @@ public final class EntryBudget {
     private long shareLeft = SHARE_BYTES;
     private long bytesBefore;
     private boolean fillsOnlyFreed;
-    private boolean limitsReplies = true;
     // An upper bound on what its scripts' writes have allocated, tracked while the database is overdrawn.
     private long scriptBytesMax;
     // Whether it has an overdraft; if so, its length in the entry and the bytes of its replies and messages so far.
@@ -89,6 +91,9 @@ public final class EntryBudget {
     private boolean isOverdraftDeferred;
     private long ownBytes;
     private long replyBytes;
+    // What it has reserved in all, and the earlier sizes of the keys that its savepoint keeps.
+    private long reservedBytes;
+    private long retainedBytes;
 
     /** How much the commands of some databases may allocate, and how much they have allocated beyond their shares. */
     private static final class Budget {
@@ -198,8 +203,9 @@ public final class EntryBudget {
         budget = databaseBudgets.isEmpty() ? defaultBudget : databaseBudgets.getOrDefault(database, defaultBudget);
         shareLeft = SHARE_BYTES;
         fillsOnlyFreed = false;
-        limitsReplies = true;
         scriptBytesMax = 0;
+        reservedBytes = 0;
+        retainedBytes = 0;
         hasOverdraft = false;
         bytesBefore = memory.bytes();
     }
@@ -262,6 +268,26 @@ public final class EntryBudget {
         return memory.bytes() - bytesBefore;
     }
 
+    /**
+     * The growth, including the data that only a savepoint keeps alive. The sum exceeds neither all allocations, nor
+     * the growth plus the saved keys.
+     */
+    private long heapGrowth() {
+        long growth = growth();
+        return Math.max(growth, Math.min(reservedBytes, growth + retainedBytes) - RETAINED_BYTES_FREE);
+    }
+
+    /** Records that a savepoint keeps a key or a table of this size, whose memory its removal does not free yet. */
+    public void retain(long bytes) {
+        retainedBytes += bytes;
+    }
+
+    /** Records bytes that a savepoint has allocated, and that are not part of any key. */
+    public void retainGarbage(long bytes) {
+        retainedBytes += bytes;
+        reservedBytes += bytes;
+    }
+
     private long leftOfEntry() {
         return taken == 0 ? Long.MAX_VALUE : Math.max(0, TAKEN_BYTES_MAX - taken);
     }
@@ -269,7 +295,7 @@ public final class EntryBudget {
     /** Refuses a first write that does not fit, and stops a runaway script or transaction at its hard limit. */
     private void checkOverdraft(long bytes) {
         long free = Math.clamp(budget.bytes - budget.taken, 0, leftOfEntry());
-        if (growth() + bytes - ownBytes - (isOverdraftDeferred ? SHARE_BYTES : OVERDRAFT_BYTES) > free) {
+        if (heapGrowth() + bytes - ownBytes - (isOverdraftDeferred ? SHARE_BYTES : OVERDRAFT_BYTES) > free) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }
@@ -287,11 +313,6 @@ public final class EntryBudget {
     /** Sets whether the next command may only use memory that earlier commands of the same item freed. */
     public void fillsOnlyFreed(boolean only) {
         fillsOnlyFreed = only;
-    }
-
-    /** Sets whether {@link #reserveForReply} may reject the next command. */
-    public void limitsReplies(boolean limits) {
-        limitsReplies = limits;
     }
 
     private boolean isInShare(long bytes) {
@@ -312,6 +333,7 @@ public final class EntryBudget {
     public void reserve(long bytes) {
         if (hasOverdraft) {
             checkOverdraft(bytes);
+            reservedBytes += bytes;
         } else if (isInShare(bytes)) {
             shareLeft -= bytes;
         } else if (!hasFreed(bytes)) {
@@ -343,7 +365,7 @@ public final class EntryBudget {
      * it.
      */
     public void reserveForReply(long bytes) {
-        if (!tryReserveForReply(bytes) && limitsReplies) {
+        if (!tryReserveForReply(bytes)) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }

@@ -207,6 +207,10 @@ public final class Effects {
     private final List<Appended> appended = new ArrayList<>();
     // The flushed numbered databases, each with an empty key. This is a set because a script may flush many times.
     private final Set<Name> flushed = new LinkedHashSet<>();
+    // The state at the last mark.
+    private int markedNotifications;
+    private int markedAppends;
+    private long markedChangeBytes;
 
     /**
      * Sets the keys whose changes {@link #take} reports.
@@ -286,6 +290,25 @@ public final class Effects {
                 appended.add(new Appended(name, index, stream.tail(count, APPENDED_MAX)));
             }
         });
+        appending.clear();
+    }
+
+    /** Marks the start of a transaction or script that may be rolled back. */
+    public void mark(int database) {
+        markedNotifications = notifications.size();
+        markedAppends = segmentAppends.size();
+        markedChangeBytes = changeBytes.isEmpty() ? 0 : changeBytes.getOrDefault(database, 0L);
+    }
+
+    /** Drops the effects since the mark. Watched keys stay marked as changed: their clients only look at them again. */
+    public void discardSinceMark(int database) {
+        while (notifications.size() > markedNotifications) {
+            notifications.removeLast();
+        }
+        while (segmentAppends.size() > markedAppends) {
+            segmentAppends.removeLast();
+        }
+        changeBytes.put(database, markedChangeBytes);
         appending.clear();
     }
 

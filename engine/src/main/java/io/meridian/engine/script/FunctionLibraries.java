@@ -209,8 +209,12 @@ public final class FunctionLibraries {
 
     /** Like {@link #replaceWith}, for libraries that are in memory already. It cannot fail. */
     public void adopt(FunctionLibraries other) {
+        adopt(other.libraries.values());
+    }
+
+    void adopt(Collection<Library> others) {
         clear();
-        other.libraries.values().forEach(this::put);
+        others.forEach(this::put);
     }
 
     static void write(List<Library> libraries, ByteWriter out) {

@@ -80,7 +80,7 @@ public final class ScriptBudget {
     // The steps that the current item's scripts have executed, and its work units.
     private long itemSteps;
     private long itemUnits;
-    private boolean admitsAllScripts;
+    private Reply.@Nullable Failure limitReached;
 
     /** What one database has used. */
     private static final class Account {
@@ -179,12 +179,24 @@ public final class ScriptBudget {
         stepsMax = isSpent() ? 0 : account.steps + STEPS_MAX;
         itemSteps = 0;
         itemUnits = 0;
-        admitsAllScripts = false;
+        limitReached = null;
     }
 
-    /** Lets all scripts of the current item start, because the caller bounds their total. */
-    public void admitAllScriptsOfItem() {
-        admitsAllScripts = true;
+    /**
+     * Records that a limit, which Redis does not have, has stopped a part of the current item.
+     *
+     * @return the error
+     */
+    public Reply.Failure reachLimit(Reply.Failure error) {
+        if (limitReached == null) {
+            limitReached = error;
+        }
+        return error;
+    }
+
+    /** The error of the first limit that the current item has reached; null if it has reached none. */
+    public Reply.@Nullable Failure limitReached() {
+        return limitReached;
     }
 
     /** Charges work units of the current item. */
@@ -234,8 +246,8 @@ public final class ScriptBudget {
     public void checkNotSpent() {
         boolean followsRunaway =
                 DatabaseIds.isCreated(account.database) && account.runawaySteps >= account.itemWorkMax();
-        if (!admitsAllScripts && (account.steps >= stepsMax || itemSteps >= account.workMax() || followsRunaway)) {
-            throw new CommandException(SPENT);
+        if (account.steps >= stepsMax || itemSteps >= account.workMax() || followsRunaway) {
+            throw new CommandException(reachLimit(SPENT));
         }
     }
 

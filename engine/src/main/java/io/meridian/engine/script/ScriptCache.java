@@ -196,6 +196,18 @@ public final class ScriptCache {
         readFrom(in);
     }
 
+    /** Returns to an earlier state, regardless of the free memory. */
+    public void restore(Frozen earlier) {
+        clear();
+        for (int i = 0; i < earlier.loaded.size(); i += 2) {
+            putLoaded(earlier.loaded.get(i), earlier.loaded.get(i + 1));
+        }
+        for (int i = 0; i < earlier.evaluated.size(); i += 2) {
+            putEvaluated(earlier.evaluated.get(i), earlier.evaluated.get(i + 1), BYTES_MAX);
+        }
+        libraries.adopt(earlier.libraries);
+    }
+
     public boolean isEmpty() {
         return loaded.isEmpty() && evaluated.isEmpty() && libraries.all().isEmpty();
     }

@@ -227,6 +227,21 @@ public class FieldStore {
         return new FieldStore(this, true);
     }
 
+    /** See {@link Value#checkpoint}. */
+    public void checkpoint(UndoLog log) {
+        byte[] oldPacked = packed;
+        int oldCount = packedCount;
+        FieldTable oldTable = table;
+        log.add(() -> {
+            packed = oldPacked;
+            packedCount = oldCount;
+            table = oldTable;
+        });
+        if (oldTable != null) {
+            oldTable.checkpoint(log);
+        }
+    }
+
     /** See {@link Value#duplicateBytes}. */
     public long duplicateBytes() {
         return OBJECT_BYTES + (table == null ? 0 : table.duplicateBytes());

@@ -40,8 +40,9 @@ public final class FieldTable {
     private volatile long @Nullable [] slots;
     // If present, it replaces the entries and the slots.
     private @Nullable Split split;
+    private UndoLog.@Nullable Journal journal;
 
-    /** The entries and the index of a large table; one reference to both keeps small tables at 48 bytes. */
+    /** The entries and the index of a large table; one reference to both keeps small tables small. */
     private static final class Split {
         final EntryPages entries;
         // Built lazily, like the slots.
@@ -82,6 +83,33 @@ public final class FieldTable {
     /** A shallow copy with an index of its own, which is much cheaper to copy than to rebuild. */
     public FieldTable duplicate() {
         return new FieldTable(this, true);
+    }
+
+    /** See {@link Value#checkpoint}. */
+    public void checkpoint(UndoLog log) {
+        if (journal != null) {
+            return;
+        }
+        if (ordered) {
+            // An ordered table is short, and its changes take linear time too.
+            log.add(restorer());
+            return;
+        }
+        journal = log.journal(memoryBytes(), this::restorer);
+        log.onEnd(() -> journal = null);
+    }
+
+    private Runnable restorer() {
+        FieldTable saved = copy();
+        return () -> {
+            entries = saved.entries;
+            size = saved.size;
+            entryBytes = saved.entryBytes;
+            arrayBytes = saved.arrayBytes;
+            ordered = saved.ordered;
+            slots = null;
+            split = saved.split;
+        };
     }
 
     /** The most heap bytes that a {@link #duplicate} takes besides the entries that it shares. */
@@ -174,7 +202,11 @@ public final class FieldTable {
 
     /** Replaces the entry at a position with one for the same field, and takes ownership of it. */
     public void replaceAt(int position, byte[] entry) {
-        discount(entryAt(position));
+        byte[] old = entryAt(position);
+        if (journal != null && journal.needsInverse(old.length)) {
+            journal.add(() -> replaceAt(position, old));
+        }
+        discount(old);
         count(entry);
         storeAt(position, entry);
     }
@@ -201,7 +233,11 @@ public final class FieldTable {
             return false;
         }
         int position = FieldIndex.position(index[slot]);
-        discount(entryAt(position));
+        byte[] old = entryAt(position);
+        if (journal != null && journal.needsInverse(old.length)) {
+            journal.add(() -> putBack(position, old));
+        }
+        discount(old);
         if (split == null) {
             FieldIndex.free(index, slot);
         } else {
@@ -230,6 +266,20 @@ public final class FieldTable {
         long[] index = slotsOf(tag);
         index[slotOf(index, tag, field)] = FieldIndex.of(tag, position);
         storeAt(position, entryAt(size - 1));
+    }
+
+    /** Undoes a removal from an unordered table: the entry that has filled the gap returns to the end. */
+    private void putBack(int position, byte[] entry) {
+        append(entry);
+        if (position < size - 1) {
+            byte[] filler = entryAt(position);
+            int tag = tagOf(fieldOf(filler));
+            long[] index = slotsOf(tag);
+            int slot = slotOf(index, tag, fieldOf(filler));
+            moveLastTo(position);
+            index[slot] = FieldIndex.of(tag, size - 1);
+            storeAt(size - 1, filler);
+        }
     }
 
     /** Moves a field of an ordered table to another position, shifting the fields in between; O(n). */
@@ -270,6 +320,9 @@ public final class FieldTable {
     }
 
     private void append(byte[] entry, int tag) {
+        if (journal != null && journal.needsInverse(0)) {
+            journal.add(() -> remove(fieldAt(size - 1)));
+        }
         if (split == null && size == entries.length) {
             grow();
         }

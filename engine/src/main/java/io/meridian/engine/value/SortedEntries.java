@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.value;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ public final class SortedEntries {
     private int[] sums;
     // Whether each chunk may belong to a copy too, and must not be changed; null if none does.
     private boolean @Nullable [] isShared;
+    private UndoLog.@Nullable Journal journal;
 
     /** @param sorted the entries in order; the outer array is copied */
     public SortedEntries(byte[][] sorted) {
@@ -80,6 +83,28 @@ public final class SortedEntries {
     /** A shallow copy, which shares the entries. */
     public SortedEntries copy() {
         return new SortedEntries(this);
+    }
+
+    /** See {@link Value#checkpoint}. Returns false if the log has a checkpoint of this list already. */
+    public boolean checkpoint(UndoLog log) {
+        if (journal != null) {
+            return false;
+        }
+        journal = log.journal(memoryBytes(size), this::restorer);
+        log.onEnd(() -> journal = null);
+        return true;
+    }
+
+    private Runnable restorer() {
+        SortedEntries saved = copy();
+        return () -> {
+            chunks = saved.chunks;
+            lengths = saved.lengths;
+            count = saved.count;
+            size = saved.size;
+            sums = saved.sums;
+            isShared = saved.isShared;
+        };
     }
 
     public int size() {
@@ -167,12 +192,19 @@ public final class SortedEntries {
 
     /** Replaces an entry with one that sorts at the same index. */
     public void replace(int index, byte[] entry) {
+        if (journal != null && journal.needsInverse(at(index).length)) {
+            byte[] old = at(index);
+            journal.add(() -> replace(index, old));
+        }
         int chunk = chunkAt(index);
         toChange(chunk)[index - before(chunk)] = entry;
     }
 
     /** Inserts an entry before the entry that is now at this index. */
     public void insert(int index, byte[] entry) {
+        if (journal != null && journal.needsInverse(0)) {
+            journal.add(() -> remove(index, index + 1));
+        }
         if (count == 0) {
             chunks[0] = new byte[][] {entry};
             lengths[0] = 1;
@@ -209,6 +241,9 @@ public final class SortedEntries {
         if (from >= to) {
             return;
         }
+        if (journal != null) {
+            recordRemoval(journal, from, to);
+        }
         int first = chunkAt(from);
         int last = chunkAt(to - 1);
         int start = from - before(first);
@@ -233,6 +268,18 @@ public final class SortedEntries {
         }
         size -= to - from;
         dropEmpty();
+    }
+
+    private void recordRemoval(UndoLog.Journal into, int from, int to) {
+        List<byte[]> removed = new ArrayList<>();
+        for (int index = from; index < to; index++) {
+            byte[] old = at(index);
+            if (!into.needsInverse(old.length)) {
+                return;
+            }
+            removed.add(old);
+        }
+        into.add(() -> removed.reversed().forEach(old -> insert(from, old)));
     }
 
     private void removeRange(int chunk, int from, int to) {

@@ -119,6 +119,10 @@ public final class StringValue implements Value {
         return this;
     }
 
+    /** Records nothing: this object is replaced, and the keyspace saves the bytes that {@link #written} overwrites. */
+    @Override
+    public void checkpoint(UndoLog log) {}
+
     @Override
     public long memoryBytes() {
         return OBJECT_BYTES + HeapBytes.array(bytes.length());

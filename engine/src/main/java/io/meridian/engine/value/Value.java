@@ -41,6 +41,14 @@ public interface Value {
         return frozen();
     }
 
+    /**
+     * Records in the log how to return this object to its present state, including its order and encoding.
+     *
+     * <p>Scripts call it for every value that they change, so it must not copy a large one: the value's structures
+     * record the inverses of their changes until the log ends.
+     */
+    void checkpoint(UndoLog log);
+
     /** About the most heap bytes that a {@link #duplicate} takes, besides the contents that it shares. */
     default long duplicateBytes() {
         return memoryBytes();

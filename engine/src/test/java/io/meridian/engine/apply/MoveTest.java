@@ -529,6 +529,18 @@ class MoveTest {
     }
 
     @Test
+    void aScriptThatReachesAKeyOfAnotherHomeIsUndone() {
+        us = new Group("us/0", 1, FeatureLevels.LEVEL_4);
+        eu = new Group("eu/0", 2, FeatureLevels.LEVEL_4);
+        end(begin(PLACED), PLACED);
+
+        assertThat(us.run("EVAL 'redis.call(\"INCR\", KEYS[1]) redis.call(\"DECR\", \"eu:1\")' 1 us:1"))
+                .asString()
+                .contains("CROSSREGION");
+        assertThat(us.run("EXISTS us:1")).isEqualTo(Reply.ZERO);
+    }
+
+    @Test
     void onlyTheMainGroupOfASplitDatabasePublishes() {
         us = new Group("us/0", 1, FeatureLevels.LEVEL_3);
         eu = new Group("eu/0", 2, FeatureLevels.LEVEL_3);

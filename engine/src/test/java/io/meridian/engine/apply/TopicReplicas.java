@@ -60,9 +60,12 @@ final class TopicReplicas {
     }
 
     TopicReplicas(long seed) {
-        state = GroupState.initialized(AllCommands.TABLE, seed, seed, FeatureLevels.LEVEL_3);
-        follower = new SleepingReplica(
-                GroupState.initialized(AllCommands.TABLE, seed, seed, FeatureLevels.LEVEL_3), false);
+        this(seed, FeatureLevels.LEVEL_3);
+    }
+
+    TopicReplicas(long seed, int level) {
+        state = GroupState.initialized(AllCommands.TABLE, seed, seed, level);
+        follower = new SleepingReplica(GroupState.initialized(AllCommands.TABLE, seed, seed, level), false);
     }
 
     /** Whether a user with these ACL rules may run a command. */

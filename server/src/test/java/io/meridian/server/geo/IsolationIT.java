@@ -72,11 +72,10 @@ final class IsolationIT {
             assertThat(far.pipeline(List.of("SET k v", "EVAL_RO " + COUNT + 100_000))
                             .getLast())
                     .contains(TOO_MANY);
-            assertThat(far.run("EVAL \"while true do redis.call('INCR', 'n') end\" 0"))
-                    .contains(TOO_MANY);
-            assertThat(Long.parseLong(far.run("GET n")))
-                    .isBetween(100L, 250L)
-                    .isEqualTo(Long.parseLong(near.run("GET n")));
+            String increments = "EVAL \"for i = 1, ARGV[1] do redis.call('INCR', 'n') end\" 0 ";
+            assertThat(far.run(increments + 100)).doesNotContain(TOO_MANY);
+            assertThat(far.run(increments + 250)).contains(TOO_MANY);
+            assertThat(List.of(far.run("GET n"), near.run("GET n"))).containsOnly("100");
         }
     }
 

@@ -3,6 +3,7 @@ package io.meridian.engine.family.hash;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.value.UndoLog;
 
 /**
  * The expiry times of a hash's fields, in group time and in ascending order. Fields without an expiry are not included.
@@ -29,6 +30,9 @@ sealed interface FieldExpiries permits ListpackExpiries, HashtableExpiries {
     default FieldExpiries duplicate() {
         return copy();
     }
+
+    /** See {@link io.meridian.engine.value.Value#checkpoint}. */
+    void checkpoint(UndoLog log);
 
     /** The heap size, as {@link io.meridian.engine.value.Value#memoryBytes} counts it. */
     long memoryBytes();

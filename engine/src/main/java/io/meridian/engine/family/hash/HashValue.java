@@ -6,6 +6,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.value.FieldStore;
+import io.meridian.engine.value.UndoLog;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
 import java.util.ArrayList;
@@ -190,6 +191,16 @@ public final class HashValue extends FieldStore implements Value, Fields {
     @Override
     public HashValue duplicate() {
         return new HashValue(this, true);
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        super.checkpoint(log);
+        FieldExpiries old = expiries;
+        log.add(() -> expiries = old);
+        if (old != null) {
+            old.checkpoint(log);
+        }
     }
 
     @Override

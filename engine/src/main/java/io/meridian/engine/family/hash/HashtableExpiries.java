@@ -8,6 +8,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.family.zset.SortedSetValue;
+import io.meridian.engine.value.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -107,6 +108,13 @@ final class HashtableExpiries implements FieldExpiries {
     @Override
     public HashtableExpiries duplicate() {
         return new HashtableExpiries(expiries.duplicate());
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        long oldFirst = first;
+        log.add(() -> first = oldFirst);
+        expiries.checkpoint(log);
     }
 
     @Override

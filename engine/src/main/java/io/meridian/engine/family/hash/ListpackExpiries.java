@@ -7,6 +7,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.value.HeapBytes;
+import io.meridian.engine.value.UndoLog;
 import java.util.Arrays;
 
 /**
@@ -81,6 +82,12 @@ final class ListpackExpiries implements FieldExpiries {
     @Override
     public ListpackExpiries copy() {
         return new ListpackExpiries(expiries);
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        long[] old = expiries;
+        log.add(() -> expiries = old);
     }
 
     @Override

@@ -27,8 +27,6 @@ final class Documents {
     private static final Reply.Failure NO_KEY =
             new Reply.Failure("ERR could not perform this operation on a key that doesn't exist");
     private static final Reply.Failure WRONG_TYPE = new Reply.Failure("Existing key has wrong Redis type");
-    private static final Reply.Failure TOO_MUCH =
-            new Reply.Failure("ERR the new values take more than 64 MiB together: change fewer at a time");
     private static final Reply.Failure NOT_UTF8 = new Reply.Failure("Couldn't parse as UTF-8 string");
     private static final Reply.Failure NOT_AN_INTEGER = new Reply.Failure("Couldn't parse as integer");
     private static final PathCache PATHS = new PathCache();
@@ -106,7 +104,7 @@ final class Documents {
     /** Reserves this much memory beyond the command's own size, or rejects the command if it is too much. */
     static void reserve(Keyspace keys, long extraBytes) {
         if (extraBytes > StringValue.BYTES_MAX) {
-            throw new CommandException(TOO_MUCH);
+            throw new CommandException(Errors.TOO_MANY_JSON_BYTES);
         }
         keys.reserve(extraBytes);
     }

@@ -2,8 +2,10 @@
 package io.meridian.engine.family.list;
 
 import io.meridian.engine.value.HeapBytes;
+import io.meridian.engine.value.UndoLog;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A list's chunks in order, with lookup by element index in O(log chunks).
@@ -30,6 +32,7 @@ final class ChunkDeque {
     private long bytes;
     // The array overhead of long elements, each of which has a chunk to itself.
     private long longElementsBytes;
+    private UndoLog.@Nullable Journal journal;
 
     ChunkDeque() {
         this.chunks = new ListChunk[] {NONE};
@@ -48,6 +51,27 @@ final class ChunkDeque {
     /** A copy that shares the chunks. */
     ChunkDeque copy() {
         return new ChunkDeque(this);
+    }
+
+    /** See {@link io.meridian.engine.value.Value#checkpoint}. */
+    void checkpoint(UndoLog log) {
+        if (journal == null) {
+            journal = log.journal(bytes, this::restorer);
+            log.onEnd(() -> journal = null);
+        }
+    }
+
+    private Runnable restorer() {
+        ChunkDeque saved = copy();
+        return () -> {
+            chunks = saved.chunks;
+            ordinals = saved.ordinals;
+            head = saved.head;
+            tail = saved.tail;
+            endOrdinal = saved.endOrdinal;
+            bytes = saved.bytes;
+            longElementsBytes = saved.longElementsBytes;
+        };
     }
 
     boolean isEmpty() {
@@ -109,6 +133,9 @@ final class ChunkDeque {
     /** Replaces the first chunk with one whose head has changed. */
     void first(ListChunk chunk) {
         ListChunk old = chunks[head];
+        if (journal != null && journal.needsInverse(old.bytes())) {
+            journal.add(() -> first(old));
+        }
         chunks[head] = chunk;
         ordinals[head] += old.count - chunk.count;
         discount(old);
@@ -118,6 +145,9 @@ final class ChunkDeque {
     /** Replaces the last chunk with one whose tail has changed. */
     void last(ListChunk chunk) {
         ListChunk old = chunks[tail - 1];
+        if (journal != null && journal.needsInverse(old.bytes())) {
+            journal.add(() -> last(old));
+        }
         chunks[tail - 1] = chunk;
         endOrdinal += chunk.count - old.count;
         discount(old);
@@ -125,6 +155,9 @@ final class ChunkDeque {
     }
 
     void addFirst(ListChunk chunk) {
+        if (journal != null && journal.needsInverse(0)) {
+            journal.add(this::removeFirst);
+        }
         if (head == 0) {
             grow(true);
         }
@@ -136,6 +169,9 @@ final class ChunkDeque {
     }
 
     void addLast(ListChunk chunk) {
+        if (journal != null && journal.needsInverse(0)) {
+            journal.add(this::removeLast);
+        }
         if (tail == chunks.length) {
             grow(false);
         }
@@ -147,12 +183,20 @@ final class ChunkDeque {
     }
 
     void removeFirst() {
+        if (journal != null && journal.needsInverse(first().bytes())) {
+            ListChunk old = first();
+            journal.add(() -> addFirst(old));
+        }
         discount(first());
         chunks[head++] = NONE;
         shrink();
     }
 
     void removeLast() {
+        if (journal != null && journal.needsInverse(last().bytes())) {
+            ListChunk old = last();
+            journal.add(() -> addLast(old));
+        }
         discount(last());
         tail--;
         endOrdinal = ordinals[tail];
@@ -166,6 +210,14 @@ final class ChunkDeque {
 
     /** Keeps only the chunks in a half-open range. */
     void keep(int from, int to) {
+        if (journal != null && journal.needsInverse(bytesOf(0, from) + bytesOf(to, count()))) {
+            ListChunk[] front = Arrays.copyOfRange(chunks, head, head + from);
+            ListChunk[] back = Arrays.copyOfRange(chunks, head + to, tail);
+            journal.add(() -> {
+                Arrays.asList(front).reversed().forEach(this::addFirst);
+                Arrays.asList(back).forEach(this::addLast);
+            });
+        }
         drop(0, from);
         drop(to, count());
         if (head + to < tail) {
@@ -174,6 +226,14 @@ final class ChunkDeque {
         }
         head += from;
         shrink();
+    }
+
+    private long bytesOf(int from, int to) {
+        long sum = 0;
+        for (int i = head + from; i < head + to; i++) {
+            sum += chunks[i].bytes();
+        }
+        return sum;
     }
 
     private void drop(int from, int to) {
@@ -206,6 +266,13 @@ final class ChunkDeque {
 
     /** Replaces a half-open range of chunks with the first {@code length} chunks of an array. */
     private void splice(int from, int to, ListChunk[] by, int length) {
+        if (journal != null && length == 0) {
+            // The inverse would have no chunk to replace.
+            journal.copy();
+        } else if (journal != null && journal.needsInverse(bytesOf(from, to))) {
+            ListChunk[] old = Arrays.copyOfRange(chunks, head + from, head + to);
+            journal.add(() -> splice(from, from + length, old, old.length));
+        }
         long ordinal = ordinals[head + from];
         long grown = 0;
         for (int i = head + from; i < head + to; i++) {
@@ -251,6 +318,9 @@ final class ChunkDeque {
 
     /** Replaces all chunks; some of the new ones may be empty. Takes ownership of the array. */
     void replaceAll(ListChunk[] all) {
+        if (journal != null) {
+            journal.copy();
+        }
         int count = merged(all);
         ListChunk[] kept = all.length == 0 ? new ListChunk[1] : all;
         Arrays.fill(kept, count, kept.length, NONE);

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.rdb.ListpackWriter;
+import io.meridian.engine.value.UndoLog;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
 import java.util.List;
@@ -373,6 +374,15 @@ public final class ListValue implements Value {
     @Override
     public ListValue frozen() {
         return new ListValue(deque.copy());
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        log.add(() -> {
+            headWritten = NOT_OWNED;
+            tailWritten = NOT_OWNED;
+        });
+        deque.checkpoint(log);
     }
 
     @Override

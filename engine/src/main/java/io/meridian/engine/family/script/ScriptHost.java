@@ -180,7 +180,9 @@ final class ScriptHost {
         } catch (LuaError uncaught) {
             return failure(uncaught, name);
         } catch (LimitException limit) {
-            return new Reply.Failure("ERR " + limit.getMessage() + " script: " + name);
+            return in.keys()
+                    .scriptWork()
+                    .reachLimit(new Reply.Failure("ERR " + limit.getMessage() + " script: " + name));
         } catch (RuntimeException fault) {
             if (hasCommandFailed) {
                 // The command may have left partial changes that nobody must see, so propagate the failure.

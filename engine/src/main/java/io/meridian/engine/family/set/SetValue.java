@@ -8,6 +8,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.value.FieldStore;
 import io.meridian.engine.value.Picks;
+import io.meridian.engine.value.UndoLog;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
 import java.util.List;
@@ -257,6 +258,19 @@ public final class SetValue implements Value {
     @Override
     public SetValue duplicate() {
         return copyWith(store == null ? null : store.duplicate());
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        IntSet oldIntegers = integers;
+        FieldStore oldStore = store;
+        log.add(() -> {
+            integers = oldIntegers;
+            store = oldStore;
+        });
+        if (oldStore != null) {
+            oldStore.checkpoint(log);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.meridian.engine.family.stream;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.value.SortedEntries;
+import io.meridian.engine.value.UndoLog;
 
 /** A consumer in a consumer group, with its pending entries. */
 final class Consumer {
@@ -28,6 +29,18 @@ final class Consumer {
         this.number = number;
         this.seenMillis = seenMillis;
         this.pending = pending;
+    }
+
+    /** See {@link io.meridian.engine.value.Value#checkpoint}. */
+    void checkpoint(UndoLog log) {
+        if (pending.checkpoint(log)) {
+            long oldSeen = seenMillis;
+            long oldActive = activeMillis;
+            log.add(() -> {
+                seenMillis = oldSeen;
+                activeMillis = oldActive;
+            });
+        }
     }
 
     Consumer copy() {

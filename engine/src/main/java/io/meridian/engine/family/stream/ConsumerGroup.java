@@ -8,9 +8,11 @@ import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.SortedEntries;
+import io.meridian.engine.value.UndoLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -45,6 +47,8 @@ final class ConsumerGroup {
     private long nameBytes;
     // The size that {@link #memoryDelta} last counted.
     private long countedBytes;
+    // The log of a checkpoint that covers only the consumers that have been used since.
+    private @Nullable UndoLog consumersLog;
 
     ConsumerGroup(StreamId lastId, long entriesRead) {
         this(lastId, entriesRead, new SortedEntries(new byte[0][]), new SortedEntries(new byte[0][]));
@@ -63,7 +67,7 @@ final class ConsumerGroup {
     }
 
     Optional<Consumer> consumer(Bytes name) {
-        return Optional.ofNullable(consumers.get(name));
+        return Optional.ofNullable(consumers.get(name)).map(this::checkpointed);
     }
 
     /**
@@ -82,8 +86,9 @@ final class ConsumerGroup {
     Consumer consumer(Bytes name, long nowMillis) {
         Consumer known = consumers.get(name);
         if (known != null) {
-            return known;
+            return checkpointed(known);
         }
+        checkpointAllConsumers();
         int number = numbered.size();
         if (number > consumers.size()) {
             number = numbered.indexOf(null); // reuse a deleted consumer's number
@@ -99,6 +104,7 @@ final class ConsumerGroup {
 
     /** Deletes a consumer and its pending entries. */
     void remove(Consumer consumer) {
+        checkpointAllConsumers();
         if (consumer.pending.size() > pending.size() / MANY_PART) {
             pending = without(consumer, pending);
             byTime = without(consumer, byTime);
@@ -140,7 +146,7 @@ final class ConsumerGroup {
         if (owner == null) {
             throw new IllegalStateException("no consumer owns " + PendingEntry.id(entry));
         }
-        return owner;
+        return checkpointed(owner);
     }
 
     /** The pending entry at a rank below {@link #pending()}. */
@@ -280,6 +286,52 @@ final class ConsumerGroup {
                         PendingEntry.deliveryCount(entry));
                 return true;
             });
+        }
+    }
+
+    /** See {@link io.meridian.engine.value.Value#checkpoint}. */
+    void checkpoint(UndoLog log) {
+        StreamId oldLastId = lastId;
+        long oldEntriesRead = entriesRead;
+        SortedEntries oldPending = pending;
+        SortedEntries oldByTime = byTime;
+        long oldNameBytes = nameBytes;
+        long oldCountedBytes = countedBytes;
+        log.add(() -> {
+            lastId = oldLastId;
+            entriesRead = oldEntriesRead;
+            pending = oldPending;
+            byTime = oldByTime;
+            nameBytes = oldNameBytes;
+            countedBytes = oldCountedBytes;
+        });
+        var _ = pending.checkpoint(log);
+        var _ = byTime.checkpoint(log);
+        consumersLog = log;
+        log.onEnd(() -> consumersLog = null);
+    }
+
+    private Consumer checkpointed(Consumer consumer) {
+        if (consumersLog != null) {
+            consumer.checkpoint(consumersLog);
+        }
+        return consumer;
+    }
+
+    /** Call before a consumer is added or removed. */
+    private void checkpointAllConsumers() {
+        UndoLog log = consumersLog;
+        if (log != null) {
+            consumersLog = null;
+            Map<Bytes, Consumer> oldConsumers = new TreeMap<>(consumers);
+            List<@Nullable Consumer> oldNumbered = new ArrayList<>(numbered);
+            log.add(() -> {
+                consumers.clear();
+                consumers.putAll(oldConsumers);
+                numbered.clear();
+                numbered.addAll(oldNumbered);
+            });
+            oldConsumers.values().forEach(consumer -> consumer.checkpoint(log));
         }
     }
 

@@ -4,6 +4,7 @@ package io.meridian.engine.family.stream;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.SortedEntries;
+import io.meridian.engine.value.UndoLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -103,6 +104,12 @@ final class Producer {
             visitor.accept(id(entry), Bytes.of(entry, IDEMPOTENT_ID, entry.length - IDEMPOTENT_ID));
             return true;
         });
+    }
+
+    /** See {@link io.meridian.engine.value.Value#checkpoint}. */
+    void checkpoint(UndoLog log) {
+        var _ = byId.checkpoint(log);
+        var _ = byIdempotentId.checkpoint(log);
     }
 
     Producer copy() {

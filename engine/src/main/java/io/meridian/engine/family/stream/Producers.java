@@ -4,11 +4,14 @@ package io.meridian.engine.family.stream;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.value.UndoLog;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream's idempotent producers (Redis' IDMP), which ensure that an entry sent twice is added once.
@@ -33,6 +36,8 @@ final class Producers {
     private final TreeSet<Producer> byNewest =
             new TreeSet<>(Comparator.comparing(Producer::newest).thenComparing(producer -> producer.name));
     private long bytes = OBJECT_BYTES;
+    // The log of a checkpoint that covers only the producers that have been used since.
+    private @Nullable UndoLog producersLog;
 
     /** How long an entry is tracked. */
     int seconds() {
@@ -96,6 +101,7 @@ final class Producers {
         if (newSeconds == seconds && newEntriesMax == entriesMax) {
             return false;
         }
+        checkpointAllProducers();
         seconds = newSeconds;
         entriesMax = newEntriesMax;
         byName.clear();
@@ -131,10 +137,14 @@ final class Producers {
         removeExpired(nowMillis);
         Producer producer = byName.get(name);
         if (producer == null) {
+            checkpointAllProducers();
             producer = new Producer(name.copy());
             byName.put(producer.name, producer);
             bytes += producer.ownBytes();
         } else {
+            if (producersLog != null) {
+                producer.checkpoint(producersLog);
+            }
             byNewest.remove(producer);
             untrack(producer, producer.addedUpTo(cutoffMillis(nowMillis)));
         }
@@ -158,6 +168,7 @@ final class Producers {
      */
     private void removeExpired(long nowMillis) {
         while (!byNewest.isEmpty() && !isTracked(byNewest.first().newest(), nowMillis)) {
+            checkpointAllProducers();
             Producer producer = byNewest.removeFirst();
             byName.remove(producer.name);
             untrack(producer, producer.size());
@@ -165,13 +176,45 @@ final class Producers {
         }
     }
 
+    /** See {@link io.meridian.engine.value.Value#checkpoint}. */
+    void checkpoint(UndoLog log) {
+        Producers old = new Producers();
+        old.copyCountersOf(this);
+        // This runs after the producers have been restored, whose entries decide their order.
+        log.add(() -> {
+            copyCountersOf(old);
+            byNewest.clear();
+            byNewest.addAll(byName.values());
+        });
+        producersLog = log;
+        log.onEnd(() -> producersLog = null);
+    }
+
+    /** Call before a producer is added or removed. */
+    private void checkpointAllProducers() {
+        UndoLog log = producersLog;
+        if (log != null) {
+            producersLog = null;
+            Map<Bytes, Producer> old = new TreeMap<>(byName);
+            log.add(() -> {
+                byName.clear();
+                byName.putAll(old);
+            });
+            old.values().forEach(producer -> producer.checkpoint(log));
+        }
+    }
+
+    private void copyCountersOf(Producers other) {
+        seconds = other.seconds;
+        entriesMax = other.entriesMax;
+        added = other.added;
+        duplicates = other.duplicates;
+        bytes = other.bytes;
+    }
+
     Producers copy() {
         Producers copy = new Producers();
-        copy.seconds = seconds;
-        copy.entriesMax = entriesMax;
-        copy.added = added;
-        copy.duplicates = duplicates;
-        copy.bytes = bytes;
+        copy.copyCountersOf(this);
         byName.forEach((name, producer) -> {
             Producer copied = producer.copy();
             copy.byName.put(name, copied);

@@ -9,6 +9,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.value.AppendLog;
 import io.meridian.engine.value.HeapBytes;
+import io.meridian.engine.value.UndoLog;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
 import java.util.ArrayList;
@@ -44,6 +45,9 @@ public final class StreamValue implements Value, AppendLog {
     private final TreeMap<Bytes, ConsumerGroup> groups = new TreeMap<>();
     private long groupBytes;
     private @Nullable Producers producers;
+    // The journal of the blocks, and the log of a checkpoint that does not cover the groups yet.
+    private UndoLog.@Nullable Journal journal;
+    private @Nullable UndoLog groupsLog;
 
     long size() {
         return size;
@@ -81,11 +85,13 @@ public final class StreamValue implements Value, AppendLog {
 
     /** The consumer groups, sorted by name. */
     Map<Bytes, ConsumerGroup> groups() {
+        checkpointGroups();
         return Collections.unmodifiableMap(groups);
     }
 
     /** Adds a consumer group under a copy of its name, which must be new. */
     void add(Bytes name, ConsumerGroup group) {
+        checkpointGroups();
         groups.put(name.copy(), group);
         groupBytes += ConsumerGroup.NAME_BYTES + HeapBytes.array(name.length());
         changed(group);
@@ -98,6 +104,7 @@ public final class StreamValue implements Value, AppendLog {
 
     /** Removes a consumer group, and returns whether it existed. */
     boolean removeGroup(Bytes name) {
+        checkpointGroups();
         ConsumerGroup removed = groups.remove(name);
         if (removed != null) {
             groupBytes -= ConsumerGroup.NAME_BYTES + HeapBytes.array(name.length()) + removed.memoryBytes();
@@ -133,9 +140,13 @@ public final class StreamValue implements Value, AppendLog {
             if (to == blocks.length) {
                 grow();
             }
+            if (journal != null && journal.needsInverse(0)) {
+                journal.add(() -> blocks[--to] = null);
+            }
             blocks[to++] = StreamBlock.of(entry);
         } else {
             StreamBlock last = block(to - 1);
+            beforeReplace(to - 1);
             blockBytes -= last.memoryBytes();
             blocks[to - 1] = last.with(entry, ownsTail);
         }
@@ -161,7 +172,7 @@ public final class StreamValue implements Value, AppendLog {
      */
     long trim(TrimOptions trim, KeyspaceView keys) {
         if (trim.references() != DeletePolicy.KEEPREF && !trim.isDone(size)) {
-            long trimmed = trimWithReferences(new PendingReferences(groups.values(), keys), trim);
+            long trimmed = trimWithReferences(new PendingReferences(groups().values(), keys), trim);
             groups.values().forEach(this::changed);
             return trimmed;
         }
@@ -225,6 +236,7 @@ public final class StreamValue implements Value, AppendLog {
     }
 
     private void put(int index, StreamBlock changed) {
+        beforeReplace(index);
         StreamBlock old = block(index);
         blockBytes += changed.memoryBytes() - old.memoryBytes();
         blocks[index] = changed;
@@ -233,7 +245,32 @@ public final class StreamValue implements Value, AppendLog {
         }
     }
 
+    private void beforeReplace(int index) {
+        StreamBlock old = block(index);
+        int rank = index - from;
+        if (journal != null && journal.needsInverse(old.memoryBytes())) {
+            journal.add(() -> blocks[from + rank] = old);
+        }
+    }
+
+    private void putBackFirst(StreamBlock block) {
+        if (from == 0) {
+            @Nullable StreamBlock[] moved = new @Nullable StreamBlock[2 * to + 1];
+            System.arraycopy(blocks, 0, moved, to + 1, to);
+            blocks = moved;
+            from = to + 1;
+            to = moved.length;
+        }
+        blocks[--from] = block;
+    }
+
     private void drop(int index) {
+        if (journal != null && index > from) {
+            journal.copy();
+        } else if (journal != null && journal.needsInverse(block(index).memoryBytes())) {
+            StreamBlock old = block(index);
+            journal.add(() -> putBackFirst(old));
+        }
         blockBytes -= block(index).memoryBytes();
         ownsTail &= index < to - 1;
         // Shift the shorter side.
@@ -422,15 +459,58 @@ public final class StreamValue implements Value, AppendLog {
         StreamValue copy = new StreamValue();
         copy.blocks = Arrays.copyOfRange(blocks, from, Math.max(to, from + 1));
         copy.to = to - from;
-        copy.size = size;
-        copy.blockBytes = blockBytes;
-        copy.lastId = lastId;
-        copy.maxDeletedId = maxDeletedId;
-        copy.added = added;
-        copy.groupBytes = groupBytes;
+        copy.copyCountersOf(this);
         groups.forEach((name, group) -> copy.groups.put(name, group.copy()));
         copy.producers = producers == null ? null : producers.copy();
         return copy;
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        StreamValue old = new StreamValue();
+        old.copyCountersOf(this);
+        old.producers = producers;
+        log.add(() -> {
+            copyCountersOf(old);
+            producers = old.producers;
+            ownsTail = false;
+        });
+        producers().ifPresent(used -> used.checkpoint(log));
+        journal = log.journal(blockBytes, this::blocksRestorer);
+        groupsLog = log;
+        log.onEnd(() -> journal = null);
+        log.onEnd(() -> groupsLog = null);
+    }
+
+    private Runnable blocksRestorer() {
+        @Nullable StreamBlock[] saved = Arrays.copyOfRange(blocks, from, to + 1);
+        return () -> {
+            blocks = saved;
+            from = 0;
+            to = saved.length - 1;
+        };
+    }
+
+    private void checkpointGroups() {
+        UndoLog log = groupsLog;
+        if (log != null) {
+            groupsLog = null;
+            Map<Bytes, ConsumerGroup> saved = new TreeMap<>(groups);
+            log.add(() -> {
+                groups.clear();
+                groups.putAll(saved);
+            });
+            saved.values().forEach(group -> group.checkpoint(log));
+        }
+    }
+
+    private void copyCountersOf(StreamValue other) {
+        size = other.size;
+        blockBytes = other.blockBytes;
+        lastId = other.lastId;
+        maxDeletedId = other.maxDeletedId;
+        added = other.added;
+        groupBytes = other.groupBytes;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.meridian.engine.SipHash;
 import io.meridian.engine.value.FieldTable;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.SortedEntries;
+import io.meridian.engine.value.UndoLog;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
 import java.util.Arrays;
@@ -359,6 +360,24 @@ public final class SortedSetValue implements Value {
     @Override
     public SortedSetValue duplicate() {
         return copyWith(table == null ? null : table.duplicate());
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        byte[] oldPacked = packed;
+        int oldCount = packedCount;
+        FieldTable oldTable = table;
+        SortedEntries oldOrder = order;
+        log.add(() -> {
+            packed = oldPacked;
+            packedCount = oldCount;
+            table = oldTable;
+            order = oldOrder;
+        });
+        if (oldTable != null && oldOrder != null) {
+            oldTable.checkpoint(log);
+            var _ = oldOrder.checkpoint(log);
+        }
     }
 
     @Override

@@ -132,10 +132,10 @@ class ScriptTest {
     }
 
     @Test
-    void writesBeforeAScriptIsStoppedAreKept() {
+    void writesBeforeAScriptIsStoppedAreUndone() {
         assertThat(eval("redis.call('SET', 'k', 'v') while true do end")).contains("too many instructions");
 
-        assertThat(cli.run("GET k").toString()).contains("v");
+        assertThat(cli.run("GET k").toString()).contains("Nil");
     }
 
     @Test

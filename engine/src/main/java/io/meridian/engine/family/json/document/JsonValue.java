@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.value.HeapBytes;
+import io.meridian.engine.value.UndoLog;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
 
@@ -71,6 +72,15 @@ public final class JsonValue implements Value {
     @Override
     public JsonValue frozen() {
         return new JsonValue(seed, root.copy());
+    }
+
+    @Override
+    public void checkpoint(UndoLog log) {
+        Json old = root;
+        log.add(() -> root = old);
+        if (old instanceof LargeJson large) {
+            large.checkpoint(log);
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.meridian.engine.family.json.document;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.list.ListRevision;
 import io.meridian.engine.family.list.ListValue;
+import io.meridian.engine.value.UndoLog;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -160,6 +161,13 @@ public final class LargeArray extends LargeJson {
     @Override
     long ownMemoryBytes() {
         return OBJECT_BYTES + items.memoryBytes();
+    }
+
+    @Override
+    void checkpointChildren(UndoLog log) {
+        long oldBytes = packedBytes;
+        log.add(() -> packedBytes = oldBytes);
+        items.checkpoint(log);
     }
 
     @Override

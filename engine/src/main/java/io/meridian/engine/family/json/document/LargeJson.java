@@ -3,6 +3,7 @@ package io.meridian.engine.family.json.document;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.value.UndoLog;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -25,6 +26,10 @@ public abstract sealed class LargeJson implements Json permits LargeArray, Large
     private final BitSet usedNumbers = new BitSet();
     private int partCount;
     private long partBytes;
+    private @Nullable Checkpoint checkpoint;
+
+    /** An open checkpoint, and the link numbers that it covers so far. */
+    private record Checkpoint(UndoLog log, BitSet savedNumbers) {}
 
     /** A large child, and its size when it was last counted. */
     private static final class Part {
@@ -54,6 +59,42 @@ public abstract sealed class LargeJson implements Json permits LargeArray, Large
 
     @Override
     public abstract LargeJson copy();
+
+    /** Checkpoints the packed children and the links. */
+    abstract void checkpointChildren(UndoLog log);
+
+    /** See {@link io.meridian.engine.value.Value#checkpoint}. A large child is included when it is first reached. */
+    final void checkpoint(UndoLog log) {
+        if (checkpoint != null) {
+            return;
+        }
+        checkpoint = new Checkpoint(log, new BitSet());
+        log.onEnd(() -> checkpoint = null);
+        int oldCount = partCount;
+        long oldBytes = partBytes;
+        log.add(() -> {
+            partCount = oldCount;
+            partBytes = oldBytes;
+        });
+        checkpointChildren(log);
+    }
+
+    private void checkpointPart(int number) {
+        Checkpoint open = checkpoint;
+        if (open == null || open.savedNumbers.get(number)) {
+            return;
+        }
+        open.savedNumbers.set(number);
+        Part part = parts.get(number);
+        Part old = part == null ? null : new Part(part.value, part.countedBytes);
+        open.log.add(() -> {
+            parts.set(number, old);
+            usedNumbers.set(number, old != null);
+        });
+        if (old != null) {
+            old.value.checkpoint(open.log);
+        }
+    }
 
     /** The approximate heap size. It takes constant time and depends only on the content. */
     final long memoryBytes() {
@@ -110,7 +151,9 @@ public abstract sealed class LargeJson implements Json permits LargeArray, Large
 
     /** Adopts the large children of another value, transformed by a function, under the same link numbers. */
     final void adoptParts(LargeJson other, UnaryOperator<LargeJson> transform) {
-        for (Part part : other.parts) {
+        for (int number = 0; number < other.parts.size(); number++) {
+            other.checkpointPart(number);
+            Part part = other.parts.get(number);
             parts.add(part == null ? null : new Part(transform.apply(part.value), part.countedBytes));
         }
         usedNumbers.or(other.usedNumbers);
@@ -122,10 +165,10 @@ public abstract sealed class LargeJson implements Json permits LargeArray, Large
         int number = usedNumbers.nextClearBit(0);
         Part part = new Part(large, 0);
         if (number == parts.size()) {
-            parts.add(part);
-        } else {
-            parts.set(number, part);
+            parts.add(null);
         }
+        checkpointPart(number);
+        parts.set(number, part);
         usedNumbers.set(number);
         partCount++;
         count(part);
@@ -139,6 +182,7 @@ public abstract sealed class LargeJson implements Json permits LargeArray, Large
     }
 
     private Part part(Bytes link) {
+        checkpointPart(number(link));
         return java.util.Objects.requireNonNull(parts.get(number(link)));
     }
 

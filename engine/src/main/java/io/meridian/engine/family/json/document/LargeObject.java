@@ -4,6 +4,7 @@ package io.meridian.engine.family.json.document;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.value.FieldTable;
+import io.meridian.engine.value.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /** A large object, stored as a hash table of members with packed values. */
@@ -92,6 +93,11 @@ public final class LargeObject extends LargeJson {
     @Override
     long ownMemoryBytes() {
         return OBJECT_BYTES + members.memoryBytes();
+    }
+
+    @Override
+    void checkpointChildren(UndoLog log) {
+        members.checkpoint(log);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.meridian.engine.family.json.path;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.json.document.Json;
@@ -68,9 +69,6 @@ public final class Selection {
         /** Serializing this many bytes costs one step. */
         private static final int REPLY_BYTES_PER_STEP = 16;
 
-        private static final Reply.Failure TOO_MANY =
-                new Reply.Failure("ERR the command goes more than 10,000,000 steps through documents");
-
         /** Steps are charged in batches, because charging each would cost as much as the step itself. */
         private static final int CHARGE_BATCH = 128;
 
@@ -94,7 +92,7 @@ public final class Selection {
             charged += uncharged;
             uncharged = 0;
             if (charged > MAX) {
-                throw new CommandException(TOO_MANY);
+                throw new CommandException(Errors.TOO_MANY_JSON_STEPS);
             }
         }
 

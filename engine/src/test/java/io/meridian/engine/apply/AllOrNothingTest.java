@@ -18,17 +18,20 @@ import io.meridian.engine.testing.Batches;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transfer between two keys, with expensive commands between its debit and its credit, is never half applied. */
-final class TransactionRunTest {
+final class AllOrNothingTest {
     private static final int LARGE_BYTES = (8 << 20) - 1024;
     private static final Section FREE_MEMORY = new Section.Budget(1 << 20);
+    private static final Section FEW_STEPS = new Section.ScriptLimit(0, ScriptBudget.SCRIPT_STEPS_MIN, false);
 
-    private final GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 2, FeatureLevels.LEVEL_4);
+    private GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 2, FeatureLevels.LEVEL_4);
     private final EntryWriter writer = new EntryWriter();
     private long sequence;
 
@@ -42,10 +45,10 @@ final class TransactionRunTest {
         run("SET string " + large);
     }
 
-    private Reply run(String line) {
+    private Reply run(String line, Section... sections) {
         CommandBatch batch = new CommandBatch(1, ++sequence);
         Batches.write(batch, 0, 0, Args.of(line.split(" ")));
-        return run(batch);
+        return run(batch, sections);
     }
 
     private Reply run(CommandBatch batch, Section... sections) {
@@ -72,6 +75,10 @@ final class TransactionRunTest {
 
     private void assertRefused(Reply reply) {
         assertThat(reply).asString().contains("EXECABORT");
+        assertUnchanged();
+    }
+
+    private void assertUnchanged() {
         assertThat(List.of(run("INCRBY from 0"), run("INCRBY to 0"))).containsExactly(Reply.Int.of(100), Reply.ZERO);
     }
 
@@ -81,27 +88,22 @@ final class TransactionRunTest {
     }
 
     @Test
-    void slowReadsAreSkippedAndAllWritesRun() {
-        List<Reply> replies = assertTransferred(transferAround(Collections.nCopies(600, "ZINTERCARD 1 zset")));
+    void slowReadsRefuseTheWrites() {
+        assertRefused(transferAround(Collections.nCopies(600, "ZINTERCARD 1 zset")));
+    }
 
-        assertThat(replies.get(1)).isEqualTo(Reply.ONE);
-        assertThat(replies.get(600)).isEqualTo(Transaction.TOO_LONG);
+    @Test
+    void aValueIsNotDeletedIfItsReplyIsDropped() {
+        List<String> lines = new ArrayList<>(Collections.nCopies(9, "GET string"));
+        lines.add("DEL string");
+
+        assertRefused(transferAround(lines));
+        assertThat(run("DEL string")).isEqualTo(Reply.ONE);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "LREM list 0 y",
-                "LINSERT list BEFORE y z",
-                "COPY list made REPLACE",
-                "SORT list ALPHA STORE made",
-                "ZUNIONSTORE made 1 zset",
-                "ZINTERSTORE made 1 zset",
-                "ZDIFFSTORE made 1 zset",
-                "ZRANGESTORE made zset 0 -1",
-                "BITOP NOT made string"
-            })
-    void slowWritesAreRefusedBeforeTheFirstWrite(String line) {
+    @ValueSource(strings = {"COPY list made REPLACE", "ZRANGESTORE made zset 0 -1"})
+    void slowWritesAreRefusedWhole(String line) {
         assertRefused(transferAround(Collections.nCopies(600, line)));
     }
 
@@ -111,39 +113,87 @@ final class TransactionRunTest {
     }
 
     @Test
-    void keysThatTheTransactionFillsOrRenamesCountToo() {
-        for (String first : List.of("RENAME list other", "COPY list other", "RPUSH other " + "x".repeat(LARGE_BYTES))) {
-            List<String> lines = new ArrayList<>(List.of(first));
-            lines.addAll(Collections.nCopies(600, "LREM other 0 y"));
+    void slowWritesWithinTheLimitRun() {
+        List<String> lines = Collections.nCopies(200, "COPY list made REPLACE");
 
-            assertRefused(transferAround(lines));
+        assertThat(assertTransferred(transferAround(lines)).subList(1, 201)).containsOnly(Reply.ONE);
+    }
+
+    @Test
+    void aScriptThatReachesItsStepLimitRefusesItsTransaction() {
+        assertRefused(transferAround(List.of("EVAL while\ttrue\tdo\tend 0"), FEW_STEPS));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            while true do end                                                | too many instructions
+            local s = string.rep('x', 1e8)                                   | too much memory
+            for i = 1, 9 do redis.call('copy', 'list', i) end                | OOM
+            for i = 1, 9 do redis.pcall('copy', 'list', i) end               | OOM
+            for i = 1, 9 do pcall(redis.call, 'copy', 'list', i) end         | OOM
+            """)
+    void aScriptOrFunctionThatReachesALimitIsUndone(String middle, String error) {
+        String body =
+                ("redis.call('decrby', 'from', 100) " + middle + " redis.call('incrby', 'to', 100)").replace(' ', '\t');
+        run("FUNCTION LOAD #!lua\tname=bank\nredis.register_function('transfer',function()" + body + "end)");
+        Section limit = error.contains("instructions") ? FEW_STEPS : FREE_MEMORY;
+
+        for (String line : List.of("EVAL " + body + " 0", "FCALL transfer 0")) {
+            assertThat(run(line, limit)).asString().contains(error);
+            assertUnchanged();
+            assertThat(exec(List.of(line), limit)).asString().contains(error).doesNotContain("EXECABORT");
+            assertUnchanged();
         }
     }
 
     @Test
-    void slowWritesWithinTheLimitRunAfterSlowReads() {
-        List<String> lines = new ArrayList<>(Collections.nCopies(600, "ZINTERCARD 1 zset"));
-        lines.addAll(Collections.nCopies(500, "COPY list made REPLACE"));
+    void aCommandThatExceedsItsOwnLimitRefusesItsTransaction() {
+        run("JSON.SET json $ [[" + "0,".repeat(999) + "0]]");
 
-        assertThat(assertTransferred(transferAround(lines)).subList(601, 1101)).containsOnly(Reply.ONE);
+        assertRefused(transferAround(List.of("JSON.NUMINCRBY json $[" + "0,".repeat(20_000) + "0][*] 1")));
     }
 
     @Test
-    void scriptsRunAfterOneThatReachedTheStepLimit() {
-        List<String> lines = new ArrayList<>(List.of("DECRBY from 100"));
-        lines.addAll(Collections.nCopies(12, "EVAL while\ttrue\tdo\tend 0"));
-        lines.add("EVAL redis.call('incrby','to',100) 0");
-
-        assertTransferred(exec(lines, new Section.ScriptLimit(0, ScriptBudget.CREATED_SCRIPT_STEPS / 10, false)));
+    void otherErrorsUndoNothingAsInRedis() {
+        assertTransferred(transferAround(List.of("INCR list", "EVAL return\tredis.error_reply('OOM\tmine') 0")));
+        assertThat(run("EVAL redis.call('incr','to');error('mine') 0")).isInstanceOf(Reply.Failure.class);
+        assertThat(run("INCRBY to 0")).isEqualTo(Reply.Int.of(101));
     }
 
     @Test
-    void endlessScriptsNeitherStallTheGroupNorKeepOtherWritesFromRunning() {
-        String script = "EVAL while\ttrue\tdo\tredis.call('copy','list','made','replace')end 0";
+    void belowLevelFourAScriptKeepsItsWrites() {
+        state = GroupState.initialized(AllCommands.TABLE, 1, 2, FeatureLevels.LEVEL_3);
 
-        List<Reply> replies = assertTransferred(transferAround(Collections.nCopies(10_000, script)));
+        run("EVAL redis.call('incr','to')while\ttrue\tdo\tend 0", FEW_STEPS);
 
-        assertThat(replies.subList(20, 10_000)).containsOnly(Transaction.TOO_LONG);
+        assertThat(run("INCRBY to 0")).isEqualTo(Reply.ONE);
+    }
+
+    @Test
+    void aStoredRangeThatDoesNotFitRefusesItsTransaction() {
+        List<String> lines = IntStream.range(0, 5)
+                .mapToObj("ZRANGESTORE made%d zset 0 -1"::formatted)
+                .toList();
+
+        assertRefused(transferAround(lines, FREE_MEMORY));
+    }
+
+    @Test
+    void replacedKeysThatTheRollbackKeepsCountAsMemory() {
+        List<String> lines = IntStream.range(0, 15)
+                .mapToObj("COPY list made%d REPLACE"::formatted)
+                .toList();
+        lines.forEach(this::run);
+
+        assertRefused(transferAround(lines, FREE_MEMORY));
+        assertTransferred(transferAround(lines.subList(0, 10), FREE_MEMORY));
+    }
+
+    @Test
+    void manySlowScriptsNeitherStallTheGroupNorApplyAPart() {
+        String script = "EVAL redis.call('copy','list','made','replace') 0";
+
+        assertRefused(transferAround(Collections.nCopies(10_000, script)));
     }
 
     @ParameterizedTest
@@ -155,7 +205,7 @@ final class TransactionRunTest {
                 "SETRANGE made%d 8388608 x",
                 "SETBIT made%d 67108864 1"
             })
-    void writesThatOutgrowTheMemoryAreRefusedBeforeTheFirstWrite(String line) {
+    void writesThatOutgrowTheMemoryAreRefusedWhole(String line) {
         List<String> lines =
                 List.of(1, 2, 3, 4, 5).stream().map(line::formatted).toList();
 
@@ -183,9 +233,7 @@ final class TransactionRunTest {
     }
 
     @Test
-    void largeMessagesAreAllPublished() {
-        List<String> lines = Collections.nCopies(9, "PUBLISH channel " + "x".repeat(LARGE_BYTES));
-
-        assertThat(assertTransferred(transferAround(lines))).noneMatch(Reply.Failure.class::isInstance);
+    void messagesThatDoNotFitRefuseTheirTransaction() {
+        assertRefused(transferAround(Collections.nCopies(9, "PUBLISH channel " + "x".repeat(LARGE_BYTES))));
     }
 }
