@@ -33,9 +33,9 @@ final class CompatibilityPage {
 
         ## Limits
 
-        Redis has higher limits or none. A command that exceeds a limit fails and has no effect, with two exceptions: a script keeps
-        the writes that it made before it was stopped, and a write whose reply is too long is still applied (its error starts with
-        `UNKNOWN applied, but`). The settings are described in [configuration.md](configuration.md).
+        Redis has higher limits or none. A command that exceeds a limit fails and has no effect, except that a write whose reply
+        is too long is still applied (its error starts with `UNKNOWN applied, but`). A transaction or script that reaches a limit on
+        its work or memory is [rolled back](isolation.md#transactions). The settings are described in [configuration.md](configuration.md).
 
         | Item | Limit | Setting |
         |---|---|---|
@@ -56,7 +56,7 @@ final class CompatibilityPage {
         | Values visited by the paths of one JSON command; a changed value counts as 25 or more | 10,000,000 |  |
         | JSON path | 1 MiB, 256 steps, 32 nested brackets |  |
         | Keys per blocking command | 1,024 |  |
-        | Work per transaction, in elements visited (a long string counts as several); further reads fail, and writes that may exceed it are refused in advance | 67,108,864; [less in a created database](isolation.md#transactions) |  |
+        | Work per transaction, in elements visited (a long string counts as several) | 67,108,864; [less in a created database](isolation.md#transactions) |  |
         | Transaction size, including its watched keys and 64 bytes per command and key | 64 MiB | `limits.http-body-bytes` |
         | Unread replies per client | 64 MiB | `limits.output-bytes-per-connection` |
         | Input buffered for a client that is not reading its replies (`client-query-buffer-limit`) | 256 MiB | `limits.input-bytes-per-connection` |
