@@ -12,6 +12,7 @@ import io.meridian.control.replay.SurvivingHistory;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.server.node.Serving;
 import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init")
 final class HeldWritesIT {
     private static final String PASSWORD = "p".repeat(40);
+    private static final List<String> USERS = List.of("deleted", "reset", "limited", "kept");
 
     private LocalCluster cluster;
     private Operator operator;
@@ -53,6 +55,7 @@ final class HeldWritesIT {
     private BackedUpDatabase flushed;
     private BackedUpDatabase scripted;
     private BackedUpDatabase granted;
+    private BackedUpDatabase revoked;
     private BackedUpDatabase twice;
     private BackedUpDatabase late;
     private BackedUpDatabase interrupted;
@@ -85,8 +88,17 @@ final class HeldWritesIT {
         scripted.run("us-1", "EVAL \"if redis.call('get', 'fresh') then redis.call('flushall') end\" 0");
         granted.run("us-1", "ACL SETUSER eve on >" + PASSWORD + " ~* +@all", "ACL DELUSER bob", "SET k v");
         granted.run("us-1", "MULTI", "ACL SETUSER default >" + PASSWORD, "EXEC");
+        for (String user : USERS) {
+            revoked.run("us-1", "AUTH " + revoked.name() + "/" + user + " " + PASSWORD, "INCR " + user);
+        }
+        try (Client byFile = cluster.client("us-1")) {
+            assertThat(byFile.run("INCR by-file")).isEqualTo("1");
+        }
 
         cluster.kill("us-1");
+        for (String node : List.of("us-1", "za-1")) {
+            cluster.editConfiguration(node, text -> text.replace("{token: token-us}", "{token: " + PASSWORD + "}"));
+        }
         cluster.start("za-1");
         operator.runUntilDone("za-1", "fail-over?from=us&to=za&run=1&accept-loss");
         cluster.start("us-1");
@@ -115,6 +127,8 @@ final class HeldWritesIT {
         flushed = create("flushed");
         scripted = create("scripted");
         twice = create("twice");
+        revoked = create("revoked");
+        USERS.forEach(user -> revoked.run("us-1", "ACL SETUSER " + user + " on >" + PASSWORD + " ~* +incr"));
         granted = create("granted");
         assertThat(granted.run("us-1", "ACL SETUSER bob on", "SET last v", "WAITAOF 1 1 30000"))
                 .endsWith("[1, 1]");
@@ -167,6 +181,31 @@ final class HeldWritesIT {
                         == 200);
         assertThat(incomplete(rotated, "")).contains("rotated", "replayed 0 writes");
         assertThat(done(rotated, "&include=rotated")).contains("replayed 1 writes");
+    }
+
+    @Test
+    void theWritesOfARevokedUserWaitForAReview() {
+        for (String change : List.of(
+                "DELUSER deleted",
+                "SETUSER reset resetpass >new",
+                "SETUSER limited -incr",
+                "SETUSER kept +get >more")) {
+            assertThat(revoked.run("za-1", "ACL " + change).getFirst())
+                    .matches("1|OK|-UNKNOWN the change is in effect.*");
+        }
+        String get = "MGET " + String.join(" ", USERS);
+
+        assertThat(incomplete(revoked, "")).contains("their user", "replayed 1 writes");
+        assertThat(revoked.run("za-1", get)).containsExactly("[(nil), (nil), (nil), 1]");
+
+        done(revoked, "&include=revoked");
+        assertThat(revoked.run("za-1", get)).containsExactly("[1, 1, 1, 1]");
+    }
+
+    @Test
+    void theWritesOfATokenThatWasReplacedInTheFileWaitForAReview() {
+        assertThat(operator.runUntilIncomplete("us-1", "replay-lost?run=by-file&database=default"))
+                .contains("their user", "replayed 0 writes");
     }
 
     @Test

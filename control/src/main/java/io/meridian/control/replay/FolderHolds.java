@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
+import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
@@ -48,6 +49,10 @@ final class FolderHolds {
 
     SurvivingHistory.Since history() {
         return history;
+    }
+
+    RevokedCallers revokedCallers(CommandTable commands) {
+        return new RevokedCallers(catalog, commands, history::usersOf);
     }
 
     /** Records a barrier at a 1-based position among its database's writes. Pass all of them first, in order. */

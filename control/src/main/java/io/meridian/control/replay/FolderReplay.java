@@ -41,6 +41,7 @@ final class FolderReplay {
     private final CommandTable commands;
     private final Selection selection;
     private final FolderHolds holds;
+    private final RevokedCallers callers;
     private final ReplayProgress replayed;
     // By database: the position after which its writes would overtake pending ones.
     private final Map<Integer, Long> firstPending = new HashMap<>();
@@ -101,6 +102,7 @@ final class FolderReplay {
         this.commands = commands;
         this.selection = selection;
         this.holds = holds;
+        this.callers = holds.revokedCallers(commands);
         this.replayed = holds.progress();
         waiting.forEach(database -> firstPending.put(database, 0L));
         Numbering first = new Numbering();
@@ -182,6 +184,9 @@ final class FolderReplay {
             case NONE -> {}
             case WHOLE -> all.add(Hold.TRANSACTION);
             case PARTIAL -> all.add(Hold.PARTIAL_TRANSACTION);
+        }
+        if (callers.isRevoked(one.write())) {
+            all.add(Hold.REVOKED);
         }
         all.removeAll(selection.included());
         if (one.position() > firstPending.getOrDefault(one.write().database(), Long.MAX_VALUE)
@@ -290,10 +295,11 @@ final class FolderReplay {
             throws ReplayStoppedException {
         while (!own.writes.isEmpty()) {
             List<Long> positions = own.writes.stream().map(Numbered::position).toList();
-            List<Reply> replies = sender.send(
-                    own.writes.stream().map(Numbered::write).toList(),
-                    holds::beforeBatch,
-                    index -> inDoubt.add(positions.get(index)));
+            List<LostWrite> writes = own.writes.stream().map(Numbered::write).toList();
+            if (!selection.included().contains(Hold.REVOKED)) {
+                callers.requireAllowed(writes);
+            }
+            List<Reply> replies = sender.send(writes, holds::beforeBatch, index -> inDoubt.add(positions.get(index)));
             for (Reply reply : replies) {
                 Numbered done = own.writes.removeFirst();
                 ReplayCounts tally = tallyOf(done.write());

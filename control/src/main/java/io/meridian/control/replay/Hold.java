@@ -11,6 +11,7 @@ enum Hold {
     AFTER_BARRIER("they follow a lost restore, import or flush, which is not replayed"),
     OTHER_RESTORE("the database may have had a restore or an import on only one side of the failover"),
     ROTATED("the database's token may have been rotated since, so review them first"),
+    REVOKED("their user has since been deleted, or lacks the password or a permission, so review them first"),
     MOVED("a move may have copied them, and the record of its switch is gone"),
     TRANSACTION("they are records of committed Kafka transactions, whose application may have repeated them"),
     PARTIAL_TRANSACTION("they are the last records of committed Kafka transactions, whose first ones may be missing"),

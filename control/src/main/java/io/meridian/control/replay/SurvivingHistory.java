@@ -7,9 +7,14 @@ import io.meridian.control.common.GroupCalls;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
+import io.meridian.engine.Args;
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.Errors;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.proto.RestoreRecord;
+import io.meridian.router.route.InternalProposer;
 import io.meridian.store.lost.Baseline;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostMoves;
@@ -204,6 +209,15 @@ public final class SurvivingHistory {
                 }
             }
             return all;
+        }
+
+        /** What ACL commands have changed about a database's users by now. Blocks. */
+        AclUsers usersOf(Database database) {
+            InternalProposer.Result answer =
+                    groups.read(groups.layoutOf(database).main(), database.id(), Args.of("MERIDIAN", "USERS"));
+            return answer.reply().equals(Errors.DATABASE_DELETED)
+                    ? AclUsers.NONE
+                    : AclUsers.readFrom(new ByteReader(GroupCalls.bulkOf(answer)));
         }
 
         LastLoads lastLoadsIn(String group, Database database) {

@@ -47,6 +47,11 @@ public record Caller(long name, long createdIndex, long rights, long password, b
         return HexFormat.fromHexDigitsToLong(digest, 0, 8) + 1;
     }
 
+    /** Whether the client gave the password with this digest. */
+    public boolean hasUsed(String digest) {
+        return prefixOf(digest) == password;
+    }
+
     /** This caller, refused too once its password is no longer valid. */
     public Caller needingPassword() {
         return new Caller(name, createdIndex, rights, password, true);
@@ -96,7 +101,7 @@ public record Caller(long name, long createdIndex, long rights, long password, b
             return user.isOn() && user.isNoPass();
         }
         for (String digest : user.passwords()) {
-            if (prefixOf(digest) == password) {
+            if (hasUsed(digest)) {
                 return true;
             }
         }
