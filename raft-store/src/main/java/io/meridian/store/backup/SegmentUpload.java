@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.LostSegmentException;
@@ -43,6 +45,8 @@ public final class SegmentUpload {
     private final long uploader = Upload.newUploader();
     // The start of each segment that earlier backups have.
     private Map<SegmentName, StoredSegment> reusable = Map.of();
+    // The earlier backups' copies that continue after a hole, by segment and list.
+    private final Map<SegmentName, Map<String, StoredSegment>> withHoles = new HashMap<>();
     private long sentBytes;
     private long totalBytes;
 
@@ -109,7 +113,6 @@ public final class SegmentUpload {
     private void sendIntactRanges(String list, Map<SegmentName, StoredSegment> listed, StoredSegment whole)
             throws IOException {
         StoredSegment start = reusable.get(whole.name());
-        List<Upload> known = start == null ? List.of() : start.uploads();
         List<Extent> tried = null;
         while (true) {
             List<Extent> lost =
@@ -119,9 +122,15 @@ public final class SegmentUpload {
                 shared.writeList(list, List.copyOf(listed.values()));
                 return;
             }
+            var rescue = fullestCopy(whole, lost, start);
+            StoredSegment reused = rescue.map(Map.Entry::getValue).orElse(start);
+            List<Upload> known = reused == null ? List.of() : reused.uploads();
             StoredSegment partial = new StoredSegment(whole.database(), around(lost, known, whole.segment()));
             listed.put(whole.name(), partial);
             shared.writeList(list, List.copyOf(listed.values()));
+            if (rescue.isPresent() && !shared.lists().contains(rescue.get().getKey())) {
+                throw new IOException("a backup whose segments this one would reuse has been deleted");
+            }
             try {
                 for (int upload = known.size(); upload < partial.uploads().size(); upload++) {
                     send(partial, upload);
@@ -134,6 +143,32 @@ public final class SegmentUpload {
                 tried = lost;
             }
         }
+    }
+
+    /** The copy with holes that has the most lost bytes, and its list; empty unless it has more than the start. */
+    private Optional<Map.Entry<String, StoredSegment>> fullestCopy(
+            StoredSegment whole, List<Extent> lost, @Nullable StoredSegment start) throws IOException {
+        Map.Entry<String, StoredSegment> fullest = null;
+        long mostBytes = start == null ? 0 : bytesWithin(lost, start);
+        for (var copy : withHoles.getOrDefault(whole.name(), Map.of()).entrySet()) {
+            long bytes = bytesWithin(lost, copy.getValue());
+            if (bytes > mostBytes && isStartOf(whole.segment(), copy.getValue())) {
+                fullest = copy;
+                mostBytes = bytes;
+            }
+        }
+        return Optional.ofNullable(fullest);
+    }
+
+    private static long bytesWithin(List<Extent> ranges, StoredSegment copy) {
+        long bytes = 0;
+        for (Extent stored : copy.ranges().all()) {
+            for (Extent range : ranges) {
+                long from = Math.max(stored.start().position(), range.start().position());
+                bytes += Math.max(0, Math.min(stored.end().position(), range.end().position()) - from);
+            }
+        }
+        return bytes;
     }
 
     /** Continues the known uploads to the end of a segment, with a hole for each lost range. */
@@ -190,14 +225,21 @@ public final class SegmentUpload {
         return new StoredSegment(database, uploads);
     }
 
-    /** The longest start of each segment that the target has. */
+    /** The longest start of each segment that the target has. It also collects the copies with holes. */
     private Map<SegmentName, StoredSegment> reusableFrom(Set<String> lists, Map<SegmentName, Segment> wanted)
             throws IOException {
         Set<String> present = shared.pieceNames();
         Map<SegmentName, StoredSegment> longest = new HashMap<>();
+        withHoles.clear();
         for (String list : lists) {
             for (StoredSegment stored : readIfUsable(list)) {
                 Segment segment = wanted.get(stored.name());
+                if (segment != null
+                        && stored.hasHoles()
+                        && stored.segment().length() <= segment.length()
+                        && stored.pieces().stream().map(Piece::name).allMatch(present::contains)) {
+                    withHoles.computeIfAbsent(stored.name(), _ -> new HashMap<>()).put(list, stored);
+                }
                 StoredSegment best = longest.get(stored.name());
                 long bestLength = best == null ? 0 : best.segment().length();
                 if (segment == null || stored.segment().length() <= bestLength) {

@@ -216,6 +216,27 @@ final class SegmentBackupsTest extends BackupFixture {
     }
 
     @Test
+    void recordsThatAreLostLaterAreKeptFromABackupThatHasAHoleBeforeThem() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            produce(history, 0, 100);
+        }
+        String file = history.segmentFiles().keySet().iterator().next();
+        long id = SegmentName.parse(file).orElseThrow().id();
+        history.lostBatches.add(new History.LostBatch(id, 0));
+        var _ = backUp(history);
+        history.lostBatches.add(new History.LostBatch(id, 2));
+        produce(history, 0, 100);
+
+        Backup later = backUp(history);
+
+        assertThat(later.lostSegments().describe()).endsWith(": offsets 0 to 0 of database 0 (" + file + ")");
+        byte[] expected =
+                history.segmentFiles().getOrDefault(file, Bytes.EMPTY).toArray().clone();
+        Arrays.fill(expected, 0, expected.length / 5, (byte) 0);
+        assertRestores(RestorePoint.ofBackup(later.id()), Map.of(file, Bytes.of(expected)));
+    }
+
+    @Test
     void aDamagedPieceIsNamedAndUploadedAgainOnceItIsDeleted() throws IOException {
         produce(history, 0, 100);
         Backup first = backUp(history);
