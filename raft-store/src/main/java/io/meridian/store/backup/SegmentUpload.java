@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.LostSegmentException;
@@ -21,7 +19,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,7 +165,8 @@ public final class SegmentUpload {
         for (Extent stored : copy.ranges().all()) {
             for (Extent range : ranges) {
                 long from = Math.max(stored.start().position(), range.start().position());
-                bytes += Math.max(0, Math.min(stored.end().position(), range.end().position()) - from);
+                bytes += Math.max(
+                        0, Math.min(stored.end().position(), range.end().position()) - from);
             }
         }
         return bytes;
@@ -238,7 +239,9 @@ public final class SegmentUpload {
                         && stored.hasHoles()
                         && stored.segment().length() <= segment.length()
                         && stored.pieces().stream().map(Piece::name).allMatch(present::contains)) {
-                    withHoles.computeIfAbsent(stored.name(), _ -> new HashMap<>()).put(list, stored);
+                    withHoles
+                            .computeIfAbsent(stored.name(), _ -> new HashMap<>())
+                            .put(list, stored);
                 }
                 StoredSegment best = longest.get(stored.name());
                 long bestLength = best == null ? 0 : best.segment().length();
