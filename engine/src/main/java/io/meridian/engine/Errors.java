@@ -71,6 +71,10 @@ public final class Errors {
     public static final Reply.Failure DATABASE_RESTORING =
             FailureKind.LOADING.failure("the database is being restored from a backup");
 
+    /** The error for a replayed lost write whose restore stamp is out of date. */
+    public static final Reply.Failure RESTORED_SINCE =
+            new Reply.Failure("ERR a restore or an import has begun since this write was checked, and it was not run");
+
     /** The error for a command that would need several groups at once. */
     public static final Reply.Failure CROSS_REGION =
             FailureKind.CROSSREGION.failure("Keys in request don't have the same home");

@@ -329,7 +329,7 @@ final class HeldWritesIT {
         }
 
         assertThat(overtaken.run("za-1", "GET n")).containsExactly("(nil)");
-        assertThat(outcome.get().message()).contains("a restore or an import");
+        assertThat(outcome.get().message()).contains("a write was refused", "an import has begun");
         assertThat(incomplete(overtaken, "")).contains("other-restore");
         assertThat(done(overtaken, "&include=other-restore")).contains("replayed 1 writes");
     }

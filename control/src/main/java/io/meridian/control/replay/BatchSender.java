@@ -156,7 +156,9 @@ final class BatchSender {
 
     /** Whether a restore, an import or a rotation has begun during the replay; the next run holds the writes back. */
     private static boolean isOvertaken(Reply.Failure failure) {
-        return failure.equals(Errors.DATABASE_RESTORING) || failure.equals(Errors.TOKEN_ROTATED);
+        return failure.equals(Errors.DATABASE_RESTORING)
+                || failure.equals(Errors.RESTORED_SINCE)
+                || failure.equals(Errors.TOKEN_ROTATED);
     }
 
     /** Whether a write did not run, and can once its keys have one home again, or its script is loaded. */

@@ -122,6 +122,9 @@ final class FolderHolds {
         }
         // With it, the group refuses the writes after a rotation that this node has not heard of.
         long generation = database.isManaged() ? database.tokenGeneration() : Provenance.NONE;
+        if (history.checksStamps(group)) {
+            return new Provenance(generation, Provenance.NONE, null, checked.stamp());
+        }
         if (!history.lastLoadsIn(group, database).equals(checked)) {
             throw new ReplayStoppedException("a restore or an import into " + database.name() + " has begun");
         }

@@ -10,6 +10,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.router.route.GroupRoute;
@@ -59,5 +60,9 @@ record LastLoads(long restoreId, long importId) {
             GroupCalls.pause(GroupCalls.RETRY_MILLIS);
         }
         throw ControlException.Kind.UNAVAILABLE.error("this node has not caught up with group " + group + " yet");
+    }
+
+    long stamp() {
+        return Provenance.restoreStampOf(restoreId, importId);
     }
 }

@@ -10,6 +10,7 @@ import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
@@ -222,6 +223,13 @@ public final class SurvivingHistory {
 
         LastLoads lastLoadsIn(String group, Database database) {
             return LastLoads.read(groups, group, database.id());
+        }
+
+        /** Whether a group refuses writes whose restore stamp is out of date. */
+        boolean checksStamps(String group) {
+            return groups.route(group)
+                    .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_4)
+                    .isPresent();
         }
 
         /** Whether the main group's last import, or the old group's last restore, is not that of the old replica. */

@@ -22,6 +22,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.KeyNeeds;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
@@ -144,6 +145,9 @@ final class Items {
         if (refusal == null && isRestoring && !passesRestore(item)) {
             refusal = Errors.DATABASE_RESTORING;
         }
+        if (refusal == null && reader.restoreStamp() != Provenance.NONE && isRestoredSince(database)) {
+            refusal = Errors.RESTORED_SINCE;
+        }
         Reply reply = refusal != null
                 ? refusal
                 : switch (item) {
@@ -160,6 +164,12 @@ final class Items {
         }
         keys.published().clear();
         return reply;
+    }
+
+    private boolean isRestoredSince(int database) {
+        long restoreId = keys.auxiliary().restoreLocks().of(database).id();
+        long importId = keys.auxiliary().importProgress(database).id();
+        return reader.restoreStamp() != Provenance.restoreStampOf(restoreId, importId);
     }
 
     /** Whether an item has an internal command. Only those change or delete topics, or move or lock a database. */

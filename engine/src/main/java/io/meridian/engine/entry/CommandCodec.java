@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * item        = provenance? (command | transaction | idempotent)
  * provenance  = 3 tokenGeneration+1:varint signedSeconds+1:varint
  *             | 4 tokenGeneration+1:varint signedSeconds+1:varint caller
+ *             | 5 tokenGeneration+1:varint signedSeconds+1:varint restoreStamp:i64
  * command     = 0 database:varint number:u8 args
  * transaction = 1 database:varint parts
  * idempotent  = 2 database:varint key:bytes content:i64 memoryBytesMax:i64 parts
@@ -48,6 +49,9 @@ public final class CommandCodec {
     /** Starts a {@link Provenance} that has a {@link Caller}. */
     static final int PROVENANCE_WITH_CALLER = 4;
 
+    /** Starts a {@link Provenance} that has a restore stamp. */
+    static final int PROVENANCE_WITH_STAMP = 5;
+
     /** Replaces the database number of a queued command that was rejected. */
     private static final int REFUSED = 255;
 
@@ -60,23 +64,31 @@ public final class CommandCodec {
 
     static void writeProvenance(ByteWriter out, Provenance provenance) {
         Caller caller = provenance.caller();
-        out.u8(caller == null ? PROVENANCE : PROVENANCE_WITH_CALLER);
+        boolean hasStamp = provenance.restoreStamp() != Provenance.NONE;
+        out.u8(caller != null ? PROVENANCE_WITH_CALLER : hasStamp ? PROVENANCE_WITH_STAMP : PROVENANCE);
         out.varint(provenance.tokenGeneration() + 1);
         out.varint(provenance.signedSeconds() + 1);
         if (caller != null) {
             caller.writeTo(out);
+        } else if (hasStamp) {
+            out.i64(provenance.restoreStamp());
         }
+    }
+
+    static boolean isProvenance(int kind) {
+        return kind >= PROVENANCE && kind <= PROVENANCE_WITH_STAMP;
     }
 
     /** Reads the kind of the next item, and skips its provenance. */
     public static int readKind(ByteReader in) {
         int kind = in.u8();
-        if (kind != PROVENANCE && kind != PROVENANCE_WITH_CALLER) {
+        if (!isProvenance(kind)) {
             return kind;
         }
-        for (int left = kind == PROVENANCE ? 2 : 2 + Caller.VARINTS; left > 0; left--) {
+        for (int left = kind == PROVENANCE_WITH_CALLER ? 2 + Caller.VARINTS : 2; left > 0; left--) {
             var _ = in.varint();
         }
+        var _ = in.take(kind == PROVENANCE_WITH_STAMP ? Long.BYTES : 0);
         return in.u8();
     }
 
@@ -84,9 +96,12 @@ public final class CommandCodec {
     public static Provenance provenanceOf(Bytes item) {
         ByteReader in = new ByteReader(item);
         int kind = item.isEmpty() ? COMMAND : in.u8();
-        return kind == PROVENANCE || kind == PROVENANCE_WITH_CALLER
+        return isProvenance(kind)
                 ? new Provenance(
-                        in.varint() - 1, in.varint() - 1, kind == PROVENANCE ? null : Caller.readFrom(in, null))
+                        in.varint() - 1,
+                        in.varint() - 1,
+                        kind == PROVENANCE_WITH_CALLER ? Caller.readFrom(in, null) : null,
+                        kind == PROVENANCE_WITH_STAMP ? in.i64() : Provenance.NONE)
                 : new Provenance(Provenance.NONE, Provenance.NONE);
     }
 

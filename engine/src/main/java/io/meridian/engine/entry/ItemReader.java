@@ -15,6 +15,7 @@ public final class ItemReader {
     private long tokenGeneration = Provenance.NONE;
     private long signedSeconds = Provenance.NONE;
     private @Nullable Caller caller;
+    private long restoreStamp = Provenance.NONE;
 
     /** A decoded item: a single command or a transaction. */
     public sealed interface Content permits Line, Transaction {}
@@ -42,16 +43,18 @@ public final class ItemReader {
     public Content next(ByteReader in) {
         int start = in.at();
         int kind = in.u8();
-        if (kind == CommandCodec.PROVENANCE || kind == CommandCodec.PROVENANCE_WITH_CALLER) {
+        if (CommandCodec.isProvenance(kind)) {
             tokenGeneration = in.varint() - 1;
             signedSeconds = in.varint() - 1;
-            caller = kind == CommandCodec.PROVENANCE ? null : Caller.readFrom(in, caller);
+            caller = kind == CommandCodec.PROVENANCE_WITH_CALLER ? Caller.readFrom(in, caller) : null;
+            restoreStamp = kind == CommandCodec.PROVENANCE_WITH_STAMP ? in.i64() : Provenance.NONE;
             provenanceBytes = in.at() - start;
             kind = in.u8();
         } else {
             tokenGeneration = Provenance.NONE;
             signedSeconds = Provenance.NONE;
             caller = null;
+            restoreStamp = Provenance.NONE;
             provenanceBytes = 0;
         }
         return switch (kind) {
@@ -96,6 +99,11 @@ public final class ItemReader {
     /** See {@link Provenance#caller}. */
     public @Nullable Caller caller() {
         return caller;
+    }
+
+    /** See {@link Provenance#restoreStamp}. */
+    public long restoreStamp() {
+        return restoreStamp;
     }
 
     private static int database(ByteReader in) {

@@ -35,8 +35,8 @@ final class ReceivedWrites {
         while (in.remaining() > 0) {
             add(reader.next(in), reader.database());
             if (reader.provenanceBytes() > 0) {
-                featureLevel =
-                        Math.max(featureLevel, reader.caller() == null ? FeatureLevels.LEVEL_3 : FeatureLevels.LEVEL_4);
+                boolean isPlain = reader.caller() == null && reader.restoreStamp() == Provenance.NONE;
+                featureLevel = Math.max(featureLevel, isPlain ? FeatureLevels.LEVEL_3 : FeatureLevels.LEVEL_4);
                 hasSigned |= reader.signedSeconds() != Provenance.NONE;
             }
         }
