@@ -71,8 +71,10 @@ public record Access(
                 true);
     }
 
-    /** See {@link Provenance#tokenGeneration}. Users that ACL SETUSER has created have none. A configured database's tokens have generation 0, because it may
-     * have been adopted. */
+    /**
+     * See {@link Provenance#tokenGeneration}. Users that ACL SETUSER has created have none. A configured database's
+     * tokens have generation 0, because it may have been adopted.
+     */
     public long tokenGeneration() {
         return definition.hasUser(user) ? definition.tokenGeneration() : Provenance.NONE;
     }
