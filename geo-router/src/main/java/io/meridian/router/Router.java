@@ -386,7 +386,8 @@ public final class Router {
         }
         // The other databases have neither clients nor a layout to forget.
         layouts.afterSwitch().forEach((database, layout) -> {
-            if (layout.groups().stream().map(GroupId::parse).anyMatch(group -> hasOtherEpoch(group, before, now))) {
+            if (layout.groups().stream().map(GroupId::parse).anyMatch(group -> hasOtherEpoch(group, before, now))
+                    || now.isMissedMove(database, layout)) {
                 // Acknowledged writes and cached values may be lost, and their indexes will be reused for other
                 // entries.
                 layouts.forget(database);

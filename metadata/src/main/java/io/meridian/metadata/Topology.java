@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import java.util.OptionalLong;
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
@@ -310,14 +311,72 @@ public final class Topology {
      * last entry that it kept, because the log may not reach the old index again for a long time.
      */
     public Layout.Fence surviving(Layout.Fence fence) {
-        Epoch epoch = findGroup(GroupId.parse(fence.group()))
-                .map(group -> group.lineage().getEpoch())
-                .orElse(Epoch.getDefaultInstance());
+        Epoch epoch = epochOf(fence).orElse(Epoch.getDefaultInstance());
         if (epoch.getNumber() <= fence.epoch() || epoch.getTermsCount() == 0) {
             return fence;
         }
         long index = Math.min(fence.index(), epoch.getTerms(0).getIndex());
         return new Layout.Fence(fence.group(), fence.incarnation(), index, epoch.getNumber());
+    }
+
+    /**
+     * The last index, at most the entry's own, up to which the group's current log matches the log that had the entry.
+     * Empty if the entry belongs to an abandoned failover, or to an epoch that is no longer recorded.
+     */
+    public OptionalLong lastKeptUpTo(Layout.Fence entry) {
+        Epoch epoch = epochOf(entry).orElse(null);
+        if (epoch == null) {
+            return OptionalLong.empty();
+        }
+        return epoch.getNumber() == entry.epoch()
+                ? OptionalLong.of(entry.index())
+                : epoch.getEarlierList().stream()
+                        .filter(end -> end.getNumber() == entry.epoch())
+                        .mapToLong(end -> Math.min(end.getIndex(), entry.index()))
+                        .findFirst();
+    }
+
+    private Optional<Epoch> epochOf(Layout.Fence fence) {
+        return findGroup(GroupId.parse(fence.group())).map(group -> group.lineage().getEpoch());
+    }
+
+    /**
+     * Whether a layout comes from a <em>missed move</em>: a failover has lost one of its fences, and the survivors did
+     * not know of it. They may have kept serving the keys, so nobody follows it unless a later version records it (ADR
+     * 0065).
+     */
+    public boolean isMissedMove(int database, Layout layout) {
+        List<Layout.Fence> lost = layout.fences().stream().filter(this::isLost).toList();
+        if (lost.isEmpty()) {
+            return false;
+        }
+        // After a restore, a move starts from a later layout than the stored one.
+        Layout known = Stream.concat(
+                        move().filter(move -> move.getDatabase() == database).map(MoveRecord::getFrom).stream(),
+                        Stream.ofNullable(layouts().get(database)))
+                .map(Topology::layoutOf)
+                .max(Comparator.comparingLong(Layout::generation))
+                .orElse(null);
+        if (known == null) {
+            return true;
+        }
+        boolean isRival = layout.generation() > known.generation()
+                || (layout.generation() == known.generation() && !layout.hasSamePlacement(known));
+        // A later move inherits the fences of the layout from which it starts.
+        return isRival && !lost.stream().allMatch(fence -> hasReached(known, fence));
+    }
+
+    private boolean isLost(Layout.Fence fence) {
+        return epochOf(fence)
+                        .filter(epoch -> epoch.getHasRecordedMoves() && epoch.getNumber() > fence.epoch())
+                        .isPresent()
+                && lastKeptUpTo(fence).orElse(-1) < fence.index();
+    }
+
+    private static boolean hasReached(Layout layout, Layout.Fence fence) {
+        return layout.fences().stream()
+                .anyMatch(own ->
+                        own.group().equals(fence.group()) && own.epoch() == fence.epoch() && own.index() >= fence.index());
     }
 
     /**

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.engine.FeatureLevels;
+import java.util.HashMap;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.placement.Layout;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.metadata.GroupId;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
 import io.meridian.metadata.Database;
@@ -128,6 +134,7 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 requireLost(group, replicaReports);
                 plan(group, to, loader.agreedClockMicros() / 1_000, replicaReports, edit, losses);
             }
+            recordKnownMoves(edit, replicaReports);
             Topology next = changeRequest.start(edit, replicaReports);
             if (changeRequest.isDryRun()) {
                 return Outcome.done("this would " + changeRequest.description() + ". " + MAY_BE_LOST
@@ -145,6 +152,29 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
             return Outcome.inProgress("starting to " + changeRequest.description());
         } catch (RefusedException refused) {
             return Outcome.refused(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /**
+     * Records the moves that any responding replica knows, and whose fences this failover loses. Every node then learns
+     * of them together with the failover, and sends no command to a source that has missed its switch.
+     */
+    private void recordKnownMoves(TopologyEdit edit, ReplicaReports replicaReports) {
+        Topology before = replicaReports.topology();
+        Topology after = edit.now();
+        Map<Integer, Layout> newest = new HashMap<>();
+        before.groups().stream()
+                .flatMap(replicaReports::of)
+                .forEach(report -> report.getOwnerships().getByDatabaseMap().forEach((database, encoded) -> {
+                    Layout layout = KeyOwnership.decoded(Bytes.of(encoded.toByteArray())).layout();
+                    if (after.isMissedMove(database, layout)
+                            && !before.isMissedMove(database, layout)
+                            && layout.groups().stream().map(GroupId::parse).allMatch(id -> before.findGroup(id).isPresent())) {
+                        newest.merge(database, layout, (one, other) -> other.supersedes(one) ? other : one);
+                    }
+                }));
+        for (Database database : databases) {
+            Optional.ofNullable(newest.get(database.id())).ifPresent(layout -> edit.recordLayout(database, layout));
         }
     }
 
@@ -287,6 +317,7 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                         .setSource(best.getKey().name())
                         .addAllTerms(terms)
                         .setStartedMillis(nowMillis)
+                        .setHasRecordedMoves(replicaReports.featureLevel() >= FeatureLevels.LEVEL_4)
                         .build());
         long index = terms.getFirst().getIndex();
         long committed = replicaReports

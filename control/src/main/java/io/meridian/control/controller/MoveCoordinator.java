@@ -123,19 +123,9 @@ public final class MoveCoordinator {
                 .isPresent();
     }
 
-    /**
-     * The last index, at most the entry's own, up to which the group's current log matches the log that had the entry.
-     * Empty if the entry belongs to an abandoned failover, or to an epoch that is no longer recorded.
-     */
-    public OptionalLong lastKeptUpTo(Layout.Fence entry) {
-        if (isOfCurrentEpoch(entry)) {
-            return OptionalLong.of(entry.index());
-        }
-        return find(entry.group()).stream()
-                .flatMap(group -> group.lineage().getEpoch().getEarlierList().stream())
-                .filter(finish -> finish.getNumber() == entry.epoch())
-                .mapToLong(finish -> Math.min(finish.getIndex(), entry.index()))
-                .findFirst();
+    /** Whether a layout comes from a {@linkplain Topology#isMissedMove missed move} to groups that exist. */
+    public boolean isMissedMove(int database, Layout layout) {
+        return loader.topology().isMissedMove(database, layout) && layout.groups().stream().allMatch(this::exists);
     }
 
     /**

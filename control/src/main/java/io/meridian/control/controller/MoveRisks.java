@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.engine.FeatureLevels;
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.KeyOwnership;
@@ -63,8 +64,11 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
         if (!silent.isEmpty()) {
             lines.add("the groups " + silent
                     + " do not respond either. If keys have moved there and the reachable nodes missed that "
-                    + "move, writes to those keys after this failover are undone when these groups are "
-                    + "reachable again, and saved as lost writes");
+                    + "move, "
+                    + (recordsMoves()
+                            ? "a write to those keys after this failover undoes it, and their writes in those groups are"
+                            : "writes to those keys after this failover are undone when these groups are reachable again, and")
+                    + " saved as lost writes");
         }
         return lines;
     }
@@ -89,6 +93,7 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
         Layout fallback = copies.fallback(owner -> owner);
         residences.forEach((group, ownership) -> {
             if (isLost(group)
+                    && !recordsMoves()
                     && ownership.next().generation() < layout.generation()
                     && ownership.next().assignsMoreTo(group, fallback)) {
                 lines.add(subject + "the surviving replica of group " + group
@@ -112,6 +117,10 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
                         + ", and all writes to them since that move are lost")
                 .orElse(NO_COPY);
         return lacks + waits + outcome;
+    }
+
+    private boolean recordsMoves() {
+        return replicaReports.featureLevel() >= FeatureLevels.LEVEL_4;
     }
 
     private boolean isLost(String group) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
+import java.util.Comparator;
 import io.meridian.control.controller.KeyCopies;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -28,8 +29,9 @@ final class CleanupQueue {
      * A database that is not moving.
      *
      * @param firstGroup its initial group
+     * @param missed the layouts of missed moves that groups show
      */
-    record SettledDatabase(int id, String firstGroup, Layout effective) {}
+    record SettledDatabase(int id, String firstGroup, Layout effective, List<Layout> missed) {}
 
     /** This node's view of a group. */
     record GroupStatus(String group, boolean isLeader, boolean isServing, Map<Integer, KeyOwnership> residences) {}
@@ -54,6 +56,9 @@ final class CleanupQueue {
 
     /** The current layout assigns the group keys that it does not serve: see {@link Fallback}. */
     record Lacking(KeyOwnership ownership) implements Cleanup {}
+
+    /** A failover has missed a move of the group's database: see {@link MissedMove}. */
+    record Missed(Layout layout) implements Cleanup {}
 
     /** A task and the partition that it applies to. */
     record Assignment(Partition partition, Cleanup cleanup) {}
@@ -95,10 +100,13 @@ final class CleanupQueue {
 
     private static Optional<Cleanup> find(SettledDatabase database, GroupStatus own, List<GroupStatus> groups) {
         Layout effective = database.effective();
+        KeyOwnership ownership = ownershipIn(own, database);
+        if (!database.missed().isEmpty() && effective.has(own.group()) && !mustFinishFirst(ownership, effective)) {
+            return database.missed().stream().max(Comparator.comparingLong(Layout::generation)).map(Missed::new);
+        }
         if (effective.generation() == 0 && !own.residences().containsKey(database.id())) {
             return Optional.empty();
         }
-        KeyOwnership ownership = ownershipIn(own, database);
         if (LateFence.of(ownership).isPresent()) {
             return Optional.of(new Unsaved());
         }
@@ -120,6 +128,13 @@ final class CleanupQueue {
                 ownership.next().assignsMoreTo(own.group(), effective)
                         ? new Unfenced(effective)
                         : new Retained(effective));
+    }
+
+    /** Whether a group has yet to save the writes after an earlier switch, or has begun one after the missed move. */
+    private static boolean mustFinishFirst(KeyOwnership ownership, Layout effective) {
+        return LateFence.of(ownership).isPresent()
+                ? ownership.next().generation() <= effective.generation()
+                : ownership.stage() == KeyOwnership.Stage.LEFT && ownership.layout().generation() > effective.generation();
     }
 
     private static KeyOwnership ownershipIn(GroupStatus group, SettledDatabase database) {

@@ -75,6 +75,9 @@ final class Fallback {
                     groups.put(group, steps);
                 }
             }
+            if (residences.values().stream().anyMatch(one -> moves.isMissedMove(database.id(), one.layout()))) {
+                throw MoveException.retryable("a move of database " + database.name() + " that a failover missed is not settled yet");
+            }
             copies = new KeyCopies(copies.layout(), residences);
         }
         return new Fallback(database, moves, groups, copies);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
+import java.util.function.Predicate;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.engine.Bytes;
@@ -43,31 +44,41 @@ public final class ForgottenMoves {
     public void outrank(Database database, Layout forgotten) throws InterruptedException {
         try {
             Layout current = router.layouts().newestRouted(database, moves.topology());
-            Map<String, GroupSteps> groups = new LinkedHashMap<>();
-            for (String group : current.groups().stream().filter(moves::exists).toList()) {
-                GroupSteps steps = new GroupSteps(proposer, group, database.id());
-                var _ = steps.query(database.firstLayout());
-                groups.put(group, steps);
-            }
+            Map<String, GroupSteps> groups = queryGroups(database, current);
             List<GroupSteps> behind = groups.values().stream()
                     .filter(group -> hasMissed(group.ownership(), forgotten))
                     .toList();
-            if (behind.isEmpty()) {
-                return;
-            }
-            Layout next = merged(current, forgotten, groups);
-            if (!moves.replaceLayout(database, current, next)) {
-                throw MoveException.retryable("the metadata group did not accept its layout");
-            }
-            for (GroupSteps group : behind) {
-                // Adopting would delete old keys, which only OldKeys may do.
-                if (!group.ownership().hasOldKeys(next)) {
-                    group.propose(Step.ADOPT, next);
-                    group.sweep();
-                }
+            if (!behind.isEmpty()) {
+                Layout next = merged(current, forgotten, groups, group -> !moves.exists(group));
+                impose(database, current, next, behind);
             }
         } catch (MoveException failed) {
             throw ControlException.Kind.UNAVAILABLE.error("database " + database.name() + ": " + failed.reason());
+        }
+    }
+
+    /** Queries the leaders of a layout's groups. Throws {@link MoveException}. */
+    Map<String, GroupSteps> queryGroups(Database database, Layout layout) throws InterruptedException {
+        Map<String, GroupSteps> groups = new LinkedHashMap<>();
+        for (String group : layout.groups().stream().filter(moves::exists).toList()) {
+            GroupSteps steps = new GroupSteps(proposer, group, database.id());
+            var _ = steps.query(database.firstLayout());
+            groups.put(group, steps);
+        }
+        return groups;
+    }
+
+    /** Replaces the layout in the topology, and then in these groups. Throws {@link MoveException}. */
+    void impose(Database database, Layout current, Layout next, List<GroupSteps> groups) throws InterruptedException {
+        if (!moves.replaceLayout(database, current, next)) {
+            throw MoveException.retryable("the metadata group did not accept the new layout of database " + database.name());
+        }
+        for (GroupSteps group : groups) {
+            // Adopting would delete old keys, which only OldKeys may do.
+            if (!group.ownership().hasOldKeys(next)) {
+                group.propose(Step.ADOPT, next);
+                group.sweep();
+            }
         }
     }
 
@@ -78,14 +89,18 @@ public final class ForgottenMoves {
                 && !(served.generation() == forgotten.generation() && served.hasSamePlacement(forgotten));
     }
 
-    /** The current layout, except that keys which their group has released follow the forgotten move. */
-    private Layout merged(Layout current, Layout forgotten, Map<String, GroupSteps> groups) {
+    /**
+     * The current layout, except that keys which their group has released follow the forgotten move.
+     *
+     * @param mayFollow whether keys may follow it to a group
+     */
+    Layout merged(Layout current, Layout forgotten, Map<String, GroupSteps> groups, Predicate<String> mayFollow) {
         Layout next = current;
         for (Bytes prefix : prefixesOf(current, forgotten)) {
             String owner = current.groupOf(prefix);
             boolean isReleased = groups.containsKey(owner)
                     && !Objects.requireNonNull(groups.get(owner)).ownership().serves(prefix);
-            String group = isReleased && !moves.exists(forgotten.groupOf(prefix)) ? forgotten.groupOf(prefix) : owner;
+            String group = isReleased && mayFollow.test(forgotten.groupOf(prefix)) ? forgotten.groupOf(prefix) : owner;
             if (!next.groupOf(prefix).equals(group)) {
                 next = next.moved(prefix, group);
             }

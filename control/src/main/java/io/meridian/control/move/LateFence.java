@@ -61,7 +61,7 @@ final class LateFence {
         long index = effective.fences().stream()
                 .filter(fence -> fence.group().equals(now.group()) && fence.incarnation() == now.incarnation())
                 .findFirst()
-                .map(moves::lastKeptUpTo)
+                .map(moves.topology()::lastKeptUpTo)
                 .orElse(OptionalLong.empty())
                 .orElse(UNKNOWN);
         return new Layout.Fence(now.group(), now.incarnation(), index, now.epoch());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
+import java.util.function.Predicate;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.move.CleanupQueue.Partition;
 import io.meridian.engine.Args;
@@ -82,9 +83,7 @@ record MissedSwitch(
         if (mark == null) {
             return;
         }
-        Replica replica = store.replica(partition.group())
-                .orElseThrow(() ->
-                        MoveException.retryable("group " + partition.group() + " has yet to save its lost writes"));
+        Replica replica = replicaOf(partition);
         steps.awaitAppliedLocally();
         Path folder = replica.members()
                 .lostWritesParent()
@@ -115,6 +114,44 @@ record MissedSwitch(
             reportDivergence(replica, partition);
         }
         LateFence.clearMark(steps);
+    }
+
+    private Replica replicaOf(Partition partition) {
+        return store.replica(partition.group())
+                .orElseThrow(() -> MoveException.retryable("this node has no replica of group " + partition.group()));
+    }
+
+    /**
+     * Whether the local log may have a write to the keys that an ownership releases, after one index and up to another.
+     * Throws {@link MoveException}.
+     */
+    boolean mayHaveWritten(Partition partition, KeyOwnership released, long after, long last) {
+        Replica replica = replicaOf(partition);
+        boolean[] isFound = {false};
+        Predicate<LostWrite> finder = write -> {
+            isFound[0] |= write.database() == partition.database() && changesMovedKeys(write, released);
+            return false; // so that no file is written
+        };
+        try (LostWriter scan = new LostWriter(replica.members().lostWritesParent(), commands, finder)) {
+            for (long index = after + 1; index <= last && !isFound[0]; index++) {
+                Optional<LogRecord> record = replica.source().entry(index);
+                if (record.isEmpty()) {
+                    return true;
+                }
+                scan.take(record.get(), true);
+            }
+        } catch (IOException failed) {
+            throw MoveException.retryable("the log of group " + partition.group() + " was not read: " + FileErrors.text(failed));
+        }
+        return isFound[0];
+    }
+
+    private boolean changesMovedKeys(LostWrite write, KeyOwnership released) {
+        return switch (write.replay(commands)) {
+            case IGNORED -> false;
+            case BARRIER -> true;
+            case REPLAYED, MANUAL -> write.commands().stream().anyMatch(queued -> hasMoved(queued.args(), released));
+        };
     }
 
     /**

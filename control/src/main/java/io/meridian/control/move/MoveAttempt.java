@@ -91,6 +91,10 @@ final class MoveAttempt {
         }
         if (hasOpened()) {
             Layout opened = targetSteps.ownership().layout();
+            if (moves.isMissedMove(move.getDatabase(), opened)) {
+                // The source may have served since. Ending the move lets MissedMove decide.
+                throw MoveException.fatal("a failover has lost the switch to group " + move.getTarget());
+            }
             ensureLeft(opened);
             // These entries follow both steps of the switch, and belong to the groups' current epochs.
             return released(opened.with(sourceSteps.entry()).with(targetSteps.entry()));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
+import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.controller.MoveCoordinator;
@@ -59,6 +60,7 @@ public final class Mover implements AutoCloseable {
     private final MoveCoordinator moves;
     private final OldKeys oldKeys;
     private final MissedSwitch missedSwitch;
+    private final MissedMove missedMove;
     private volatile long retainedNanos = System.nanoTime() - RETAINED_PAUSE_NANOS;
     private final LeaderTasks tasks = new LeaderTasks();
 
@@ -83,6 +85,7 @@ public final class Mover implements AutoCloseable {
         this.moves = moves;
         this.oldKeys = new OldKeys(store, proposer, moves);
         this.missedSwitch = new MissedSwitch(store, router.commands(), layouts, proposer, moves);
+        this.missedMove = new MissedMove(layouts, proposer, moves, missedSwitch, new ForgottenMoves(router, moves));
         moves.attach(layouts, catalog);
         catalog.onChange(_ -> catalogChanges.incrementAndGet());
     }
@@ -107,19 +110,24 @@ public final class Mover implements AutoCloseable {
         }
         scansLeft--;
         Optional<CleanupQueue.Assignment> assignment = cleanupQueue.next(
-                settledDatabases(), input.groups(), System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
+                settledDatabases(input.groups()), input.groups(), System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
         errors.keySet().removeIf(partition -> !cleanupQueue.hasWork(partition));
         oldKeys.retainOnly(cleanupQueue::hasWork);
         assignment.ifPresent(now -> start(now.partition(), _ -> cleanUp(now.partition(), now.cleanup())));
     }
 
-    private List<CleanupQueue.SettledDatabase> settledDatabases() {
+    private List<CleanupQueue.SettledDatabase> settledDatabases(List<CleanupQueue.GroupStatus> groups) {
         List<CleanupQueue.SettledDatabase> settledDatabases = new ArrayList<>();
         for (int id : layouts.movedDatabases(moves.topology())) {
             Database database = catalog.find(id).orElse(null);
             if (database != null && !moves.isMoving(id)) {
+                List<Layout> missed = groups.stream()
+                        .flatMap(group -> Stream.ofNullable(group.residences().get(id)))
+                        .map(KeyOwnership::layout)
+                        .filter(layout -> moves.isMissedMove(id, layout))
+                        .toList();
                 settledDatabases.add(new CleanupQueue.SettledDatabase(
-                        id, database.placement().group().toString(), layouts.now(database)));
+                        id, database.placement().group().toString(), layouts.now(database), missed));
             }
         }
         return settledDatabases;
@@ -345,6 +353,7 @@ public final class Mover implements AutoCloseable {
                 }
             }
             case CleanupQueue.Unfenced(Layout effective) -> fence(partition, effective);
+            case CleanupQueue.Missed(Layout layout) -> missedMove.settle(database(partition), partition.group(), layout);
             case CleanupQueue.Unsaved() -> missedSwitch.save(partition);
             case CleanupQueue.Lacking(KeyOwnership ownership) -> fallBack(partition, ownership);
         }

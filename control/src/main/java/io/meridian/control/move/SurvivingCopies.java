@@ -74,7 +74,7 @@ public final class SurvivingCopies {
                 lost,
                 copies.layout(),
                 residences,
-                fence -> moves.lastKeptUpTo(fence).orElse(-1) < fence.index());
+                fence -> moves.topology().lastKeptUpTo(fence).orElse(-1) < fence.index());
     }
 
     /**

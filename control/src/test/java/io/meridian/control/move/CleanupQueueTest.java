@@ -20,7 +20,7 @@ final class CleanupQueueTest {
     private static final Layout BEFORE = Layout.first("us/0");
     private static final Layout AFTER = BEFORE.moved(Bytes.EMPTY, "us/1");
     private static final List<SettledDatabase> DATABASES =
-            List.of(new SettledDatabase(0, "us/0", AFTER), new SettledDatabase(1, "us/0", AFTER));
+            List.of(new SettledDatabase(0, "us/0", AFTER, List.of()), new SettledDatabase(1, "us/0", AFTER, List.of()));
 
     private final CleanupQueue leftOvers = new CleanupQueue();
 

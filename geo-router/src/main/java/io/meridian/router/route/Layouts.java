@@ -41,6 +41,12 @@ public final class Layouts {
     /** After how many idle ticks a database is released. */
     public static final int IDLE_TICKS_MAX = 60;
 
+    /**
+     * How long a node that has followed a missed move holds the database's commands. The move usually stands within
+     * that time if its source has accepted no write, and this node's clients would be the first to send one.
+     */
+    private static final long MISSED_MOVE_HOLD_MILLIS = 10_000;
+
     private static final int RELEASED = -1;
 
     private final NodeContext context;
@@ -217,6 +223,7 @@ public final class Layouts {
             if (ownership != null
                     && ownership.layout().supersedes(newest)
                     && isInEpoch(route, topology)
+                    && !topology.isMissedMove(database.id(), ownership.layout())
                     && isUsable.test(ownership.layout())) {
                 newest = ownership.layout();
             }
@@ -253,9 +260,13 @@ public final class Layouts {
     public synchronized void forget(int database) {
         DatabaseLayout state = active.get(database);
         if (state != null) {
+            boolean wasMissed = context.topology().isMissedMove(database, state.newest);
             adopted = Map.of();
             state.newest = derive(state.database);
             adopt(state, state.newest);
+            if (wasMissed && state.now != null) {
+                hold(state, MISSED_MOVE_HOLD_MILLIS);
+            }
         }
     }
 
@@ -292,7 +303,7 @@ public final class Layouts {
             if (ownerships != adopted.get(route)) {
                 ownerships.forEach((database, ownership) -> {
                     DatabaseLayout state = active.get(database);
-                    if (state != null) {
+                    if (state != null && !context.topology().isMissedMove(database, ownership.layout())) {
                         adopt(state, ownership.layout());
                     }
                 });
@@ -336,7 +347,7 @@ public final class Layouts {
                 .map(move -> Topology.layoutOf(move.getFrom()))
                 .orElseGet(() -> topology.layoutOf(state.database));
         boolean isRecorded = layout.generation() == recorded.generation() && layout.hasSamePlacement(recorded);
-        if (!isRecorded && topology.mayHaveLostSwitchTo(layout)) {
+        if (!isRecorded && (topology.mayHaveLostSwitchTo(layout) || topology.isMissedMove(database, layout))) {
             // The mover does not know of a failover. The replicas or the next mover will report what survived of its
             // switch.
             return;
@@ -346,8 +357,7 @@ public final class Layouts {
             return;
         }
         if (holdMillis > 0) {
-            state.holdDeadlineNanos = context.nanos() + TimeUnit.MILLISECONDS.toNanos(holdMillis);
-            state.now = state.now().held(true);
+            hold(state, holdMillis);
         } else if (state.isHeld()) {
             endHold(state);
         }
@@ -374,6 +384,11 @@ public final class Layouts {
     /** Waits until no command of a database is in flight to a group, or until the timeout. */
     public void awaitDrained(int database, long millis) throws InterruptedException {
         listener().awaitDrained(database, millis);
+    }
+
+    private void hold(DatabaseLayout state, long millis) {
+        state.holdDeadlineNanos = context.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+        state.now = state.now().held(true);
     }
 
     private void endHold(DatabaseLayout state) {

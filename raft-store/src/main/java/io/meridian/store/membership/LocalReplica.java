@@ -20,6 +20,8 @@ public interface LocalReplica {
 
     long appliedIndex();
 
+    int featureLevel();
+
     /** The leader's applied index as of its last staleness probe; 0 if it has never answered. */
     long leaderIndex();
 

@@ -166,6 +166,7 @@ public final class Members {
                                 ? 0
                                 : status.stalenessMillis().orElse(Long.MAX_VALUE))
                 .setLeaderSilenceMillis(replica.leaderSilenceMillis())
+                .setFeatureLevel(replica.featureLevel())
                 .setMemoryBytes(replica.memoryBytes())
                 .setSleepingBytes(replica.sleepingBytes())
                 .setMissingSegments(repair.status().missingSegments())

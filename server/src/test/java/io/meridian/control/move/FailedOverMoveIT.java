@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -36,6 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FailedOverMoveIT {
     private static final ClusterPlan PLAN =
             new ClusterPlan(List.of("ap", "eu"), 1, 0, "").withGroups(2).with("raft: {election: 700ms}");
+    private static final ClusterPlan THREE_REGIONS =
+            new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "").with("raft: {election: 700ms}");
     private static final Layout FIRST = Layout.first("ap/0");
     private static final String MOVE = "move-database?pause-ms=20000&name=default&to=";
     private static final String FAIL_OVER = "fail-over?from=ap&to=eu&run=last";
@@ -150,13 +153,98 @@ final class FailedOverMoveIT {
         }
     }
 
-    /** Region us is down while keys move from ap to eu. It takes over ap's group and reconnects to eu only later. */
+    @Test
+    void writesAfterAFailoverOutrankAMoveThatTheSurvivorsMissed() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
+                Operator operator = new Operator(cluster)) {
+            missMoves(cluster, operator, "eu/0");
+            awaitReply(cluster, "us-1", "SET survivor 1", "OK");
+
+            cluster.start("eu-1");
+
+            Await.until("the target is fenced, and has saved its writes", () -> hasSavedItsWrites(cluster, "eu-1"));
+            awaitReply(cluster, "eu-1", "MGET before at-eu/0 survivor", "[1, (nil), 1]");
+            assertThat(operator.runUntilDone("eu-1", "replay-lost?run=3")).contains("replayed 1 writes");
+            awaitReply(cluster, "us-1", "MGET before at-eu/0 survivor", "[1, 1, 1]");
+            assertThat(hasFolderOfAMove("us-1")).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aMissedMoveStandsIfTheSurvivorsHaveOnlyRead() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
+                Operator operator = new Operator(cluster)) {
+            missMoves(cluster, operator, "eu/0");
+            awaitReply(cluster, "us-1", "MGET before at-eu/0", "[1, (nil)]");
+
+            cluster.start("eu-1");
+
+            awaitReply(cluster, "us-1", "MGET before at-eu/0", "[1, 1]");
+            awaitReply(cluster, "us-1", "SET later 1", "OK");
+            assertThat(List.of("us-1", "eu-1")).noneMatch(this::hasFolderOfAMove);
+        }
+    }
+
+    /** The last target's log lacks the writes that the first one acknowledged. */
+    @Test
+    @Tag("long")
+    void theKeysOfSeveralMissedMovesAreExported() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
+                Operator operator = new Operator(cluster)) {
+            missMoves(cluster, operator, "eu/0", "us/0");
+            awaitReply(cluster, "us-1", "SET survivor 1", "OK");
+
+            cluster.start("eu-1");
+
+            awaitReply(cluster, "eu-1", "MGET before at-eu/0 at-us/0 survivor", "[1, (nil), (nil), 1]");
+            Await.until("the target is fenced, and has saved its keys", () -> hasSavedItsWrites(cluster, "eu-1"));
+            assertThat(lostFile("eu-1", "database-0-old-keys.rdb")).contains("at-eu/0", "at-us/0");
+        }
+    }
+
+    /** Region us is down while the database moves, and takes over ap's group while region eu is down too. */
+    private static void missMoves(LocalCluster cluster, Operator operator, String... targets) throws Exception {
+        operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
+        run(cluster, "ap-1", "SET before 1");
+        awaitReply(cluster, "us-1", "GET before", "1");
+        Await.until("level 4 applies", () -> cluster.replica("us-1", "ap").featureLevel() >= FeatureLevels.LEVEL_4);
+        cluster.stop("us-1");
+        for (String target : targets) {
+            operator.runUntilDone("ap-1", MOVE + target + "&run=" + target.replace('/', '-'));
+            awaitReply(cluster, "eu-1", "SET at-" + target + " 1", "OK");
+        }
+        cluster.kill("ap-1", "eu-1");
+        cluster.start("us-1");
+        Await.until("us has loaded ap's group", () -> cluster.isServing("us-1") && keysIn(cluster, "us-1", "ap/0") > 0);
+        operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+    }
+
+    private boolean hasFolderOfAMove(String node) {
+        try (Stream<Path> folders = Files.list(folder.resolve(node).resolve("store/lost"))) {
+            return folders.anyMatch(one -> one.getFileName().toString().contains("-moved-"));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private boolean hasSavedItsWrites(LocalCluster cluster, String node) {
+        return hasFolderOfAMove(node)
+                && cluster.node(node).store().replicas().stream()
+                        .flatMap(replica -> replica.ownerships().values().stream())
+                        .allMatch(ownership -> LateFence.of(ownership).isEmpty());
+    }
+
+    /**
+     * Region us is down while keys move from ap to eu. It takes over ap's group and reconnects to eu only later. Below
+     * level 4 the move always wins.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("long")
     void writesAtASourceThatMissedTheSwitchAreKeptAsLostWrites(boolean isLogCompacted) throws Exception {
         ClusterPlan plan = new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "")
-                .with("raft: {election: 700ms, retained-log-bytes: " + (isLogCompacted ? "0" : "1GiB") + "}");
+                .with("raft: {level-max: 3, election: 700ms, retained-log-bytes: " + (isLogCompacted ? "0" : "1GiB") + "}");
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
@@ -212,8 +300,7 @@ final class FailedOverMoveIT {
     @Test
     @Tag("long")
     void writesCopiedByAMoveAreNotReplayed() throws Exception {
-        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "").with("raft: {election: 700ms}");
-        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
                 Operator operator = new Operator(cluster)) {
             operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
             cluster.stop("us-1");
