@@ -350,13 +350,7 @@ public final class Topology {
         if (lost.isEmpty()) {
             return false;
         }
-        // After a restore, a move starts from a later layout than the stored one.
-        Layout known = Stream.concat(
-                        move().filter(move -> move.getDatabase() == database).map(MoveRecord::getFrom).stream(),
-                        Stream.ofNullable(layouts().get(database)))
-                .map(Topology::layoutOf)
-                .max(Comparator.comparingLong(Layout::generation))
-                .orElse(null);
+        Layout known = recordedLayout(database).orElse(null);
         if (known == null) {
             return true;
         }
@@ -364,6 +358,16 @@ public final class Topology {
                 || (layout.generation() == known.generation() && !layout.hasSamePlacement(known));
         // A later move inherits the fences of the layout from which it starts.
         return isRival && !lost.stream().allMatch(fence -> hasReached(known, fence));
+    }
+
+    /** A database's last layout that the topology has, also as the start of a move; empty if there is none. */
+    public Optional<Layout> recordedLayout(int database) {
+        // After a restore, a move starts from a later layout than the stored one.
+        return Stream.concat(
+                        move().filter(move -> move.getDatabase() == database).map(MoveRecord::getFrom).stream(),
+                        Stream.ofNullable(layouts().get(database)))
+                .map(Topology::layoutOf)
+                .max(Comparator.comparingLong(Layout::generation));
     }
 
     private boolean isLost(Layout.Fence fence) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.route;
 
+import io.meridian.metadata.Topology;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
@@ -188,9 +189,29 @@ public final class Routing {
      * accept any write, although the keys are about to fall back to another group.
      */
     private void requireArrived(RoutedLayout now, GroupRoute route) {
-        if (mayHaveMissedMove(now, route) && route.view().hasState()) {
+        if (isUnknown(route) ? !now.isKnownLocally(route) && !isArrivalRecorded(now, route) : mayHaveMissedMove(now, route)) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
+    }
+
+    /** Whether this node cannot tell yet which history a group has, because its replica is loading or still empty. */
+    private static boolean isUnknown(GroupRoute route) {
+        return !route.view().hasState() || route.view().incarnation() == 0;
+    }
+
+    /**
+     * Whether the topology shows that a group has its keys. After a restore it has no layouts, and after a failover the
+     * group may have lost its fence.
+     */
+    private boolean isArrivalRecorded(RoutedLayout now, GroupRoute route) {
+        Topology topology = context.topology();
+        int id = clientState.databaseId();
+        long generation = topology.recordedLayout(id).map(Layout::generation).orElse(0L)
+                + (topology.move().filter(move -> move.getDatabase() == id).isPresent() ? 1 : 0);
+        return now.layout().fences().stream()
+                .filter(fence -> fence.group().equals(route.name()))
+                .allMatch(fence ->
+                        now.layout().generation() <= generation && topology.surviving(fence).index() == fence.index());
     }
 
     private boolean mayHaveMissedMove(RoutedLayout now, GroupRoute route) {
@@ -243,7 +264,7 @@ public final class Routing {
     private void adopt(RoutedLayout now) {
         layout = now;
         // Until a group's state is known, a restore cannot be ruled out, so each command must check again.
-        boolean isUnknown = !now.main().view().hasState() && !now.isKnownLocally(now.main());
+        boolean isUnknown = isUnknown(now.main()) && !now.isKnownLocally(now.main());
         plain = now.isSplit() || now.isHeld() || isUnknown || mayHaveMissedMove(now, now.main()) ? null : now;
         if (!now.isSplit()) {
             use(now.main());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.route;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.placement.KeyOwnership;
@@ -29,6 +31,21 @@ class RestoredLayoutTest extends RemoteLeaderFixture {
 
     @Test
     void aGroupThatWasRestoredToBeforeTheKeysArrivedDoesNotServeThem() {
+        Layout.Fence arrival = new Layout.Fence("us/0", EngineReplica.INCARNATION + 1, 7, 0);
+        router.layouts().switchTo(0, new Layout(2, "us/0", List.of(), List.of(arrival)), 0);
+
+        send("SET k v");
+        send("GET k");
+        time.settle();
+
+        assertThat(replies).hasSize(2).allMatch(reply -> reply.contains("TRYAGAIN"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noCommandIsForwardedToAGroupThatMayHaveBeenRestored(boolean hasState) {
+        replica.serve(hasState);
+        replica.incarnation(0);
         Layout.Fence arrival = new Layout.Fence("us/0", EngineReplica.INCARNATION + 1, 7, 0);
         router.layouts().switchTo(0, new Layout(2, "us/0", List.of(), List.of(arrival)), 0);
 
