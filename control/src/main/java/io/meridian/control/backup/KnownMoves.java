@@ -64,26 +64,35 @@ final class KnownMoves {
         for (Section section : EntryReader.open(entry).sections()) {
             if (section instanceof Section.Writes batch) {
                 for (ByteReader in = new ByteReader(batch.bytes()); in.remaining() > 0; ) {
-                    if (items.next(in) instanceof ItemReader.Line line && setsLayout(line.args())) {
-                        add(items.database(), Layout.decoded(line.args().bytesAt(5)));
+                    if (items.next(in) instanceof ItemReader.Line line && isStep(line.args())) {
+                        addStep(items.database(), line.args());
                     }
                 }
             }
         }
     }
 
-    private static boolean setsLayout(Args line) {
-        return line.count() == 6
-                && line.isWord(0, "MERIDIAN")
-                && line.isWord(1, "MOVE")
-                && (line.isWord(2, Step.OPEN.name()) || line.isWord(2, Step.ADOPT.name()));
+    private static boolean isStep(Args line) {
+        return line.count() == 6 && line.isWord(0, "MERIDIAN") && line.isWord(1, "MOVE");
+    }
+
+    private void addStep(int database, Args step) {
+        Layout layout = Layout.decoded(step.bytesAt(5));
+        if (step.isWord(2, Step.OPEN.name()) || step.isWord(2, Step.ADOPT.name())) {
+            add(database, layout);
+        } else if (layout.generation() == 0) {
+            // A mover names the initial layout whenever it queries a group.
+            firstGroups.put(database, layout.main());
+        }
     }
 
     private void add(int database, Layout layout) {
         generations.merge(database, layout.generation(), Math::max);
-        // The target of a database's first move begins by adopting its initial layout.
         if (layout.generation() == 0) {
             firstGroups.put(database, layout.main());
+        } else if (layout.fences().size() == layout.generation() + 1) {
+            // Each move has gone to a new group, so the oldest fence is that of the first.
+            firstGroups.putIfAbsent(database, layout.fences().getFirst().group());
         }
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup;
 
+import java.io.InputStream;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.apply.SnapshotReader;
+import io.meridian.engine.family.AllCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.server.CommandLines;
@@ -273,6 +277,49 @@ final class ManagedRestoreIT {
                     "its owner serves it",
                     () -> run(cluster, "eu-1", moved, "GET k").equals("v"));
             assertThat(folder.resolve("new/eu-1/store/lost")).doesNotExist();
+        }
+    }
+
+    /** The second group's backup is from after the database has left it, and the third's from before it arrived. */
+    @Test
+    @Tag("long")
+    void aFirstGroupFromBeforeTheCreationIsContestedAfterTwoMoves() throws Exception {
+        ClusterPlan plan = planOf(List.of("us", "eu", "ap"), 1);
+        Path ofFirstGroup = folder.resolve("saved/test/eu/0");
+        List<Path> early;
+        Tenant moved;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            backUp(cluster);
+            early = filesIn(ofFirstGroup);
+            moved = new Placements(cluster, "eu-1").create("moved", "eu", "ap", "us");
+            assertThat(moved.record().getFirstGroup()).isEqualTo("eu/0");
+            for (String region : List.of("ap", "us")) {
+                String move = "admin move-database %s --to %s/0 --pause-ms 20000 --admin %s --admin-token root-key"
+                        .formatted(moved.name(), region, cluster.adminUrl("eu-1"));
+                Program.Result result = CommandLines.run(List.of(move.split(" ")));
+                assertThat(result.status()).as(result.output()).isZero();
+            }
+            Await.until("the second group has deleted its copy", () -> {
+                KeyOwnership left = cluster.replica("ap-1", "ap").ownerships().get(moved.record().getId());
+                return !left.servesAny() && left.stage() == KeyOwnership.Stage.SETTLED;
+            });
+            String backup = "admin backup --group ap/0 --admin %s --admin-token root-key".formatted(cluster.adminUrl("ap-1"));
+            assertThat(CommandLines.run(List.of(backup.split(" "))).status()).isZero();
+        }
+        for (Path file : filesIn(ofFirstGroup)) {
+            if (!early.contains(file)) {
+                Files.delete(file);
+            }
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
+            restore(cluster, "eu-1");
+        }
+
+        try (InputStream in = Files.newInputStream(folder.resolve("new/eu-1/store/groups/g-eu_002f0/restored/keyspace"))) {
+            assertThat(SnapshotReader.read(in, AllCommands.TABLE, Runnable::run).ownerships().get(moved.record().getId()))
+                    .isNotNull()
+                    .matches(ownership -> ownership.contenders().contains("us/0"));
         }
     }
 
