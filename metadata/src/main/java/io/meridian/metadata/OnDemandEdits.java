@@ -167,7 +167,7 @@ public final class OnDemandEdits {
 
     /** Removes a group, which the caller must have closed and then found empty. */
     public static Topology removed(Topology now, GroupId id) {
-        TopologyRecord.Builder next = next(now).removeGroups(indexOf(now, id));
+        TopologyRecord.Builder next = Tombstones.removeGroup(next(now), indexOf(now, id));
         LeaderBalancer.balance(next);
         return new Topology(next.build());
     }

@@ -30,6 +30,12 @@ public final class Tombstones {
         return new Topology(next.build());
     }
 
+    /** Removes a group, and remembers its last failover. */
+    static TopologyRecord.Builder removeGroup(TopologyRecord.Builder next, int index) {
+        long epoch = next.getGroups(index).getLineage().getEpoch().getNumber();
+        return next.removeGroups(index).setRemovedEpoch(Math.max(next.getRemovedEpoch(), epoch));
+    }
+
     static void addGroup(TopologyRecord.Builder next, Group group, long version) {
         add(
                 next,

@@ -174,7 +174,7 @@ public final class TopologyEdit {
         if (held.isPresent()) {
             throw new RefusedException("group " + id + " has " + held.get() + ": move them to other groups first");
         }
-        next.removeGroups(now.groups().indexOf(group));
+        Tombstones.removeGroup(next, now.groups().indexOf(group));
     }
 
     /** Lets nodes delete their replicas of a group that this edit has removed. */
@@ -319,7 +319,7 @@ public final class TopologyEdit {
                         + String.join(" and ", held)
                         + ": move the group first, with 'admin switchover' or 'admin failover'");
             }
-            next.removeGroups(now().groups().indexOf(group));
+            Tombstones.removeGroup(next, now().groups().indexOf(group));
         }
         for (NodeAddress node : now().nodesOf(region)) {
             removeNode(node.id());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.consistency;
 
+import java.util.function.UnaryOperator;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
 import io.meridian.router.route.GroupRoute;
@@ -19,7 +20,7 @@ public final class MinIndexes {
 
     private final Supplier<List<GroupRoute>> routes;
     private final Supplier<Topology> topology;
-    private final Supplier<List<Layout.Fence>> fences;
+    private final UnaryOperator<SessionToken> completion;
     private final SessionTokens tokens;
     // The ordinals of the routes that the session has used, usually one. The node may have had thousands, because
     // groups come and go. The next three arrays have the same order.
@@ -43,14 +44,14 @@ public final class MinIndexes {
 
     /**
      * @param routes supplies the current routes
-     * @param fences supplies those of the session's layout
+     * @param completion adds to a token what no route shows
      */
     MinIndexes(
             Supplier<List<GroupRoute>> routes,
             Supplier<Topology> topology,
-            Supplier<List<Layout.Fence>> fences,
+            UnaryOperator<SessionToken> completion,
             SessionTokens tokens) {
-        this.fences = fences;
+        this.completion = completion;
         this.routes = routes;
         this.topology = topology;
         this.tokens = tokens;
@@ -168,7 +169,7 @@ public final class MinIndexes {
      */
     void claim(SessionToken token) {
         if (proven == null) {
-            MinIndexes before = new MinIndexes(routes, topology, fences, tokens);
+            MinIndexes before = new MinIndexes(routes, topology, completion, tokens);
             before.copyFrom(this);
             proven = before;
         }
@@ -277,14 +278,7 @@ public final class MinIndexes {
                 seen.add(ahead.seen().isEmpty() ? own : aheadIn(route).orElse(own));
             }
         }
-        // A group that was failed over and then removed may still be serving the database in its old region.
-        for (Layout.Fence fence : fences.get()) {
-            if (fence.epoch() > 0
-                    && routes.get().stream().noneMatch(route -> route.name().equals(fence.group()))) {
-                seen.add(new SessionToken.Seen(fence.group(), fence.incarnation(), fence.index(), fence.epoch()));
-            }
-        }
-        return new SessionToken(seen);
+        return completion.apply(new SessionToken(seen));
     }
 
     void clear() {

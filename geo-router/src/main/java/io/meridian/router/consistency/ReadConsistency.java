@@ -8,7 +8,6 @@ import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
-import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.ClientContext;
 import io.meridian.router.common.ClientState;
@@ -68,13 +67,7 @@ public final class ReadConsistency implements Session.ConsistencyControl {
         this.peers = peers;
         this.tokens = tokens;
         this.isInExec = isInExec;
-        this.minIndexes = new MinIndexes(routeTable::all, context::topology, this::fences, tokens);
-    }
-
-    private List<Layout.Fence> fences() {
-        return clientState.databaseId() == ClientState.NO_DATABASE
-                ? List.of()
-                : routing.layout().layout().fences();
+        this.minIndexes = new MinIndexes(routeTable::all, context::topology, routing::withRemovedFailover, tokens);
     }
 
     public Consistency level() {

@@ -19,13 +19,13 @@ import java.util.Optional;
  * How far this node has passed a database's changes to its event loops, at one moment.
  *
  * @param groups the database's groups whose changes this node receives
- * @param fences the fences of the groups that no longer have any of its keys; session tokens still name them
+ * @param token covers those groups, and whatever else the tokens of the database's sessions name
  * @param stalenessMillis of the stalest group; {@link Long#MAX_VALUE} if unknown, or if a group is missing
  * @param isSettled false if an entry was applied and its changes were not passed on yet, so that the staleness refers
  *     to a later state than the indexes
  */
 record DatabasePosition(
-        Layout layout, List<InGroup> groups, List<SessionToken.Seen> fences, long stalenessMillis, boolean isSettled) {
+        Layout layout, List<InGroup> groups, SessionToken token, long stalenessMillis, boolean isSettled) {
     /** @param node this node, or the upstream whose replica it follows */
     record InGroup(SessionToken.Seen delivered, String node, Source source) {}
 
@@ -58,10 +58,13 @@ record DatabasePosition(
             stalenessMillis = Math.max(stalenessMillis, ageMillis);
             isSettled &= delivered >= applied;
         }
+        List<SessionToken.Seen> seen = formerGroups(layout.layout(), routing, routeTable);
+        groups.forEach(one -> seen.add(one.delivered()));
+        seen.removeIf(one -> one.index() == 0);
         return new DatabasePosition(
                 layout.layout(),
                 groups,
-                formerGroups(layout.layout(), routing, routeTable),
+                routing.withRemovedFailover(new SessionToken(seen)),
                 stalenessMillis,
                 isSettled);
     }
@@ -101,12 +104,5 @@ record DatabasePosition(
                         .allMatch(now -> earlier.in(now.delivered().group())
                                 .map(before -> before.source().equals(now.source()))
                                 .orElse(true));
-    }
-
-    SessionToken token() {
-        List<SessionToken.Seen> seen = new ArrayList<>(fences);
-        groups.forEach(one -> seen.add(one.delivered()));
-        seen.removeIf(one -> one.index() == 0);
-        return new SessionToken(seen);
     }
 }

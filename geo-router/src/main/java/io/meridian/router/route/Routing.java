@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.route;
 
+import io.meridian.router.token.SessionToken;
 import io.meridian.metadata.Topology;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
@@ -254,6 +255,23 @@ public final class Routing {
                 own.readCounters(clientState.databaseId(), query);
             }
         }
+    }
+
+    /**
+     * Adds the last failover of any removed group to a token of a moved database, which that group's old region may
+     * still serve. The metadata group's entry carries it, because every node knows that group. A node with a later
+     * topology ignores it, like the epoch of an abandoned failover.
+     */
+    public SessionToken withRemovedFailover(SessionToken token) {
+        Topology topology = context.topology();
+        long epoch = topology.record().getRemovedEpoch();
+        if (epoch == 0 || database == null || newest().layout().generation() == 0) {
+            return token;
+        }
+        return routeTable
+                .find(topology.metadataGroup().id().toString())
+                .map(route -> token.withEpochOf(new SessionToken.Seen(route.name(), route.view().incarnation(), 1, epoch)))
+                .orElse(token);
     }
 
     /** The fences of a layout, reduced to what survived failovers. */

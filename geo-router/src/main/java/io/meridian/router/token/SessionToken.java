@@ -30,6 +30,15 @@ public record SessionToken(List<Seen> seen) {
         seen = List.copyOf(seen);
     }
 
+    /** The same token, with at least an entry's epoch for its group. The entry is appended if the group has none. */
+    public SessionToken withEpochOf(Seen entry) {
+        return with(new SessionToken(List.of(seen.stream()
+                .filter(own -> own.group().equals(entry.group()))
+                .findFirst()
+                .map(own -> new Seen(own.group(), own.incarnation(), own.index(), entry.epoch()))
+                .orElse(entry))));
+    }
+
     /** A token that covers both. If a group's incarnations differ, that of the argument wins. */
     public SessionToken with(SessionToken other) {
         Map<String, Seen> both = new LinkedHashMap<>();

@@ -23,7 +23,7 @@ class MinIndexesTest {
             new GroupRoute(0, Topologies.of("us us-1").groups().getFirst(), replica, "us-1");
     private Topology topology = Topologies.of("us us-1");
     private final MinIndexes minIndexes =
-            new MinIndexes(() -> List.of(route), () -> topology, List::of, SingleNode.tokens());
+            new MinIndexes(() -> List.of(route), () -> topology, token -> token, SingleNode.tokens());
 
     @AfterEach
     void close() {
@@ -58,7 +58,7 @@ class MinIndexesTest {
             GroupRoute second =
                     new GroupRoute(1, Topologies.of("eu eu-1").groups().getFirst(), other, "eu-1");
             MinIndexes split =
-                    new MinIndexes(() -> List.of(route, second), () -> topology, List::of, SingleNode.tokens());
+                    new MinIndexes(() -> List.of(route, second), () -> topology, token -> token, SingleNode.tokens());
             split.claim(afterFailover(7));
             split.recordLocalRead(second, other.incarnation(), 900);
 
