@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
+import io.meridian.engine.FeatureLevels;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.LeaderTasks;
@@ -295,6 +297,7 @@ public final class Mover implements AutoCloseable {
 
     /** Starts deleting a group's old keys, or records for the doctor why they are retained. */
     private boolean release(Partition partition, Layout effective) throws InterruptedException {
+        resumeExpiry(partition, effective);
         Optional<String> awaited = oldKeys.release(partition, effective);
         if (awaited.isEmpty()) {
             errors.remove(partition);
@@ -312,6 +315,23 @@ public final class Mover implements AutoCloseable {
                                         + "To delete them now: 'meridian admin discard-old-keys " + name + "'.")
                         .inGroup(partition.group()));
         return false;
+    }
+
+    /** A group that has given away only some keys must not delay the expiry of the others while it keeps the old ones. */
+    private void resumeExpiry(Partition partition, Layout effective) throws InterruptedException {
+        Predicate<KeyOwnership> isDue = ownership -> ownership.stage() == KeyOwnership.Stage.LEFT
+                && ownership.isSwitching()
+                && ownership.servesAny()
+                && ownership.next().generation() <= effective.generation();
+        boolean seemsDue = store.replica(partition.group())
+                .filter(replica -> replica.featureLevel() >= FeatureLevels.LEVEL_4)
+                .map(replica -> replica.ownerships().get(partition.database()))
+                .filter(isDue)
+                .isPresent();
+        GroupSteps steps = new GroupSteps(proposer, partition.group(), partition.database());
+        if (seemsDue && isDue.test(steps.query(moves))) {
+            steps.propose(Step.KEEP, effective);
+        }
     }
 
     private Database database(Partition partition) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.notify.KeyEvent;
@@ -16,7 +17,7 @@ import java.util.function.ObjLongConsumer;
  * Removes expired keys and hash fields when a log entry says so; until then {@link NumberedView} only hides them.
  *
  * <p>The order is the same on every replica: by database, numbered database, expiry time and key. A database is
- * skipped during an import, and while all its keys are moving to or from another group.
+ * skipped during an import, and while keys of it are moving to or from another group.
  */
 public final class ActiveExpiry {
     /** Examining this many sleeping databases takes about 20 microseconds. */
@@ -137,10 +138,14 @@ public final class ActiveExpiry {
         return removed;
     }
 
-    /** Whether all of the database's keys are moving in or out; the group that serves them reports their expiry. */
+    /**
+     * Whether keys of the database are moving in or out. Only the group that serves a key reports its expiry, so no
+     * other may remove it before the switch is complete.
+     */
     private boolean isServedElsewhere(int database) {
         KeyOwnership ownership = group.partialOwnership(database);
-        return ownership != null && !ownership.servesAny();
+        return ownership != null
+                && (!ownership.servesAny() || (ownership.isSwitching() && group.featureLevel() >= FeatureLevels.LEVEL_4));
     }
 
     /** Removes expired fields of the hash that is due first, then sends the notifications and updates the counters. */

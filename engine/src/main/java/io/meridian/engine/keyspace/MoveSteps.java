@@ -174,6 +174,13 @@ public final class MoveSteps {
         return left;
     }
 
+    /** Records that the other group serves the keys that this one has given away, so that expiry may resume. */
+    public KeyOwnership keep(long revision) {
+        KeyOwnership kept = at(revision, Stage.LEFT).swept(Stage.LEFT, 1);
+        ownerships.put(database, kept);
+        return kept;
+    }
+
     /** Makes a restored state stop serving the database; see {@link KeyOwnership#contestedBy}. */
     public KeyOwnership contest(String group, List<String> contenders) {
         KeyOwnership now = ownerships.all().getOrDefault(database, KeyOwnership.initial(group, Layout.first(group)));

@@ -16,7 +16,8 @@ import java.util.List;
  * @param next the layout for which it has given keys away; equal to {@code layout} except in stage
  *     {@link Stage#LEFT}
  * @param revision increases with each move step, which fences out a mover that has been replaced
- * @param sweptTo the sweep position: a numbered database in the upper 32 bits, a tag in the lower
+ * @param sweptTo the sweep position: a numbered database in the upper 32 bits, a tag in the lower. In stage
+ *     {@link Stage#LEFT}, 1 once the switch is known to be complete
  */
 public record KeyOwnership(String group, Layout layout, Layout next, Stage stage, long revision, long sweptTo) {
     /** Whether the group holds keys that it does not serve, and why. The constants' names are stored. */
@@ -43,6 +44,11 @@ public record KeyOwnership(String group, Layout layout, Layout next, Stage stage
     /** Whether the group still has a complete copy of keys that a later layout assigns to another group. */
     public boolean hasOldKeys(Layout current) {
         return layout.generation() < current.generation() && layout.assignsMoreTo(group, current);
+    }
+
+    /** Whether the group holds keys that it does not serve, and may yet have to serve or pass on. */
+    public boolean isSwitching() {
+        return stage == Stage.ARRIVING || (stage == Stage.LEFT && sweptTo == 0);
     }
 
     public boolean serves(Bytes key) {

@@ -464,6 +464,30 @@ class MoveTest {
         assertThat(Entries.apply(eu.state, eu.entries.expire(millis, 10))).containsExactly(Reply.ONE);
     }
 
+    /** A group that does not serve a key would remove it without a notification. */
+    @Test
+    void aKeyOfAPrefixThatExpiresDuringTheSwitchIsRemovedByItsNewOwner() {
+        Layout second = PLACED.moved(Bytes.of("de:"), "eu/0");
+        end(begin(PLACED), PLACED);
+        us.tidy(PLACED);
+        us.run("SET de:1 1 PX 100");
+        eu.step(Step.EXPECT, PLACED);
+        OutboundKeys outbound = us.state.beginOutboundKeys(0, PLACED, second, eu.name);
+        copy(outbound);
+        us.step(Step.LEAVE, second);
+        millis += 200;
+
+        for (Group group : List.of(us, eu)) {
+            assertThat(Entries.apply(group.state, group.entries.expire(millis, 10))).containsExactly(Reply.ZERO);
+        }
+        copy(outbound);
+        eu.step(Step.OPEN, second);
+        assertThat(Entries.apply(eu.state, eu.entries.expire(millis, 10))).containsExactly(Reply.ONE);
+        us.step(Step.KEEP, second);
+        us.restart();
+        assertThat(Entries.apply(us.state, us.entries.expire(millis, 10))).containsExactly(Reply.ONE);
+    }
+
     @Test
     void theScanFinishesHoweverManyKeysKeepChanging() {
         us.run("SET a 1");

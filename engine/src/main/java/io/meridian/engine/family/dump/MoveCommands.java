@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.dump;
 
+import io.meridian.engine.FeatureLevels;
 import static io.meridian.engine.command.Family.MERIDIAN;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.FROM_NODES;
@@ -40,7 +41,8 @@ public final class MoveCommands {
         STAY,
         LEAVE,
         EXPECT,
-        OPEN
+        OPEN,
+        KEEP
     }
 
     private MoveCommands() {}
@@ -104,6 +106,9 @@ public final class MoveCommands {
                 .filter(one -> args.isWord(2, one.name()))
                 .findFirst()
                 .orElseThrow(Errors::syntax);
+        if (step == Step.KEEP) {
+            args.requireLevel(FeatureLevels.LEVEL_4);
+        }
         String group = args.textAt(3);
         long revision = args.longAt(4);
         Layout layout;
@@ -121,6 +126,7 @@ public final class MoveCommands {
                         case STAY -> steps.resume(revision, layout);
                         case LEAVE -> steps.leave(revision, layout);
                         case EXPECT -> steps.startReceiving(revision);
+                        case KEEP -> steps.keep(revision);
                         case OPEN -> steps.startServing(revision, layout);
                     });
         };
