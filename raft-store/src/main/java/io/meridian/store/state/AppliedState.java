@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
@@ -253,7 +254,11 @@ public final class AppliedState {
 
     /** See {@code Replica.readCounters}. */
     public void readCounters(int database, Query query) {
-        var _ = readCounters(group -> query.answer(group.view(database, 0, readContext)));
+        if (tryRead(group -> query.answer(group.view(database, 0, readContext))).isEmpty()) {
+            KeyspaceView unlocked = state.view(database, 0, readContext);
+            unlocked.requireShort(); // refuses to visit keys
+            var _ = query.answer(unlocked);
+        }
     }
 
     /** A database's modified ACL users, as of the last applied entry. */

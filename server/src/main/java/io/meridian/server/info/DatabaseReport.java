@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.info;
 
+import io.meridian.engine.keyspace.LongQueryException;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.placement.KeyOwnership;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -17,6 +22,11 @@ import java.util.TreeMap;
  * @param auxiliaryBytes the memory that the database is charged for besides its keys
  */
 record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long auxiliaryBytes) {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseReport.class);
+
+    /** Gives a standard error below 1 % of a group's keys, without delaying the event loop as a full count would. */
+    private static final int SAMPLE_KEYS = 4_096;
+
     /** The database id of an unauthenticated client. */
     private static final int UNKNOWN = -1;
 
@@ -38,6 +48,37 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long aux
     /** @param ttlMillis the sum of the TTLs of all keys that have one */
     record Numbered(
             int number, long size, long expiringSize, double ttlMillis, long partlyExpiringSize, long memoryBytes) {
+        private static Numbered of(KeyspaceView keys) {
+            KeyOwnership partial = keys.partialOwnership();
+            if (partial != null && partial.stage() != KeyOwnership.Stage.SETTLED && keys.size() > 0) {
+                try {
+                    return sampled(keys);
+                } catch (LongQueryException | CommandException unreadable) {
+                    LOG.debug("the keys of a moving prefix are counted in both groups: {}", unreadable.toString());
+                }
+            }
+            return of(keys, keys.size(), keys.expiringSize(), keys.fieldExpiringSize());
+        }
+
+        private static Numbered of(KeyspaceView keys, long size, long expiring, long partlyExpiring) {
+            return new Numbered(
+                    keys.number(), size, expiring, (double) expiring * keys.meanTtlMillis(), partlyExpiring, keys.memoryBytes());
+        }
+
+        /** Counts only the keys that the group serves. They are in hash order, so the first ones are a random sample. */
+        private static Numbered sampled(KeyspaceView keys) {
+            keys.expectUnboundedWork();
+            long[] counts = new long[3];
+            long cursor = keys.scan(0, SAMPLE_KEYS, (key, value) -> {
+                counts[0]++;
+                counts[1] += keys.expiryOf(key).orElse(KeyspaceView.NEVER) == KeyspaceView.NEVER ? 0 : 1;
+                counts[2] += value.expiringFieldCount() == 0 ? 0 : 1;
+                return true;
+            });
+            double scale = cursor == 0 ? 1 : (double) keys.size() / SAMPLE_KEYS;
+            return of(keys, Math.round(counts[0] * scale), Math.round(counts[1] * scale), Math.round(counts[2] * scale));
+        }
+
         private Numbered plus(Numbered other) {
             return new Numbered(
                     number,
@@ -63,17 +104,7 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long aux
             scripts[0] = Scripts.of(view.scripts());
             auxiliaryBytes[0] += view.auxiliaryBytes() + view.hiddenBytes();
             for (int number = 0; number < GroupKeys.NUMBERS; number++) {
-                KeyspaceView keys = view.numbered(number);
-                all.merge(
-                        number,
-                        new Numbered(
-                                number,
-                                keys.size(),
-                                keys.expiringSize(),
-                                (double) keys.expiringSize() * keys.meanTtlMillis(),
-                                keys.fieldExpiringSize(),
-                                keys.memoryBytes()),
-                        Numbered::plus);
+                all.merge(number, Numbered.of(view.numbered(number)), Numbered::plus);
             }
         });
         return new DatabaseReport(idOf(client), List.copyOf(all.values()), scripts[0], auxiliaryBytes[0]);
