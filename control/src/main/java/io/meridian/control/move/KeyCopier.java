@@ -19,6 +19,7 @@ final class KeyCopier implements AutoCloseable {
     private final MoveSourceReplica source;
     private final OutboundKeys outbound;
     private final GroupSteps target;
+    private final long roundBytesMax;
     private final LongConsumer check;
     private final ByteWriter out = ByteWriter.chunked(CHUNK_BYTES, _ -> send(false));
     private long keys;
@@ -26,13 +27,15 @@ final class KeyCopier implements AutoCloseable {
     private String largest = "";
 
     /**
+     * @param roundBytesMax the heap bytes of a round besides its largest key; a larger one fails the copy
      * @param check called with each batch's heap size before it is sent, and with 0 between its chunks; may throw
      *     {@link MoveException}
      */
-    KeyCopier(MoveSourceReplica source, OutboundKeys outbound, GroupSteps target, LongConsumer check) {
+    KeyCopier(MoveSourceReplica source, OutboundKeys outbound, GroupSteps target, long roundBytesMax, LongConsumer check) {
         this.source = source;
         this.outbound = outbound;
         this.target = target;
+        this.roundBytesMax = roundBytesMax;
         this.check = check;
     }
 
@@ -79,7 +82,13 @@ final class KeyCopier implements AutoCloseable {
 
     /** Copies a round: everything that changed since it was copied, which the target applies at once. */
     void copyChanges() {
-        OutboundKeys.Batch batch = take(outbound::takeRound);
+        OutboundKeys.Batch batch = take(epochMillis -> {
+            if (outbound.isRoundLargerThan(roundBytesMax)) {
+                throw MoveException.retryable("more than " + roundBytesMax + " bytes of keys changed in one round, "
+                        + "which each node must buffer. Choose a quieter time, or give the nodes a larger heap");
+            }
+            return outbound.takeRound(epochMillis);
+        });
         if (batch.largestBytes() > 0) {
             largest = "'" + batch.largestKey() + "' with " + batch.largestBytes() + " bytes";
         }

@@ -58,6 +58,9 @@ final class MoveAttempt {
     /** Memory that must stay free besides the copy, so that no write is rejected and no key evicted because of it. */
     private static final long FREE_BYTES_MIN = 1 << 20;
 
+    /** Each replica of the target holds a round twice while it applies it, encoded and decoded. */
+    private static final long ROUND_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
     private final MoveRecord move;
     private final Layout from;
     private final Layout to;
@@ -243,7 +246,7 @@ final class MoveAttempt {
         requireMemory(target, to.has(move.getSource()) ? 0 : total);
         long apartMillis = requireClocksAgree(source, target);
         targetSteps.propose(Step.EXPECT, from);
-        try (KeyCopier copy = new KeyCopier(keys, beginCopy(keys), targetSteps, bytes -> check(target, bytes))) {
+        try (KeyCopier copy = new KeyCopier(keys, beginCopy(keys), targetSteps, ROUND_BYTES_MAX, bytes -> check(target, bytes))) {
             // From here on, the copy itself notices hidden keys that need a higher level.
             requireLevel(source, target);
             requireNoChangeFeed(source);
@@ -333,9 +336,7 @@ final class MoveAttempt {
                 throw MoveException.fatal("the keys that changed last took longer to copy than the pause of "
                         + move.getPauseMillis() + " ms. " + REMEDY);
             }
-            return;
-        }
-        if (!target.isLeader() || !moves.currentMove().equals(Optional.of(move))) {
+        } else if (!target.isLeader() || !moves.currentMove().equals(Optional.of(move))) {
             throw MoveException.retryable("the move has another leader, or was cancelled");
         }
         requireMemory(target, bytes);

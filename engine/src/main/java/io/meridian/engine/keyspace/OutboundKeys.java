@@ -241,6 +241,22 @@ public final class OutboundKeys {
         return batch;
     }
 
+    /** Whether the next round has more heap bytes than this besides its largest key, which is copied in any case. */
+    public boolean isRoundLargerThan(long bytesMax) {
+        long bytes = 0;
+        long largestBytes = 0;
+        for (Effects.Name name : changed) {
+            Object slot = keys.at(database, name.number()).find(name.key());
+            long size = slot == null ? name.key().length() : Slot.memoryBytes(slot);
+            bytes += size;
+            largestBytes = Math.max(largestBytes, size);
+            if (bytes - largestBytes > bytesMax) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Takes all changed keys and the auxiliary state that the target group may not have yet, in one batch. Once the
      * scan is complete, that makes the copy complete.
