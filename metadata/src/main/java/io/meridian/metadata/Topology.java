@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
-import java.util.OptionalLong;
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
@@ -337,7 +337,8 @@ public final class Topology {
     }
 
     private Optional<Epoch> epochOf(Layout.Fence fence) {
-        return findGroup(GroupId.parse(fence.group())).map(group -> group.lineage().getEpoch());
+        return findGroup(GroupId.parse(fence.group()))
+                .map(group -> group.lineage().getEpoch());
     }
 
     /**
@@ -379,8 +380,9 @@ public final class Topology {
 
     private static boolean hasReached(Layout layout, Layout.Fence fence) {
         return layout.fences().stream()
-                .anyMatch(own ->
-                        own.group().equals(fence.group()) && own.epoch() == fence.epoch() && own.index() >= fence.index());
+                .anyMatch(own -> own.group().equals(fence.group())
+                        && own.epoch() == fence.epoch()
+                        && own.index() >= fence.index());
     }
 
     /**

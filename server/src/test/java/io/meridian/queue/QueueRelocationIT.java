@@ -310,8 +310,10 @@ final class QueueRelocationIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void messagesAtASourceThatMissedTheSwitchAreKept(boolean isLogCompacted) throws Exception {
+        // From level 4 the source would keep the database.
+        String settings = SETTINGS.replace("raft: {", "raft: {level-max: 3, ");
         try (LocalCluster cluster =
-                        LocalCluster.start(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS), folder);
+                        LocalCluster.start(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, settings), folder);
                 Operator operator = new Operator(cluster)) {
             operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
             cluster.stop("us-1");

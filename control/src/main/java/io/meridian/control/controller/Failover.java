@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
-import io.meridian.engine.FeatureLevels;
-import java.util.HashMap;
-import io.meridian.engine.Bytes;
-import io.meridian.engine.placement.Layout;
-import io.meridian.engine.placement.KeyOwnership;
-import io.meridian.metadata.GroupId;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
@@ -21,6 +20,7 @@ import io.meridian.proto.Epoch;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.TermEnd;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -166,10 +166,13 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
         before.groups().stream()
                 .flatMap(replicaReports::of)
                 .forEach(report -> report.getOwnerships().getByDatabaseMap().forEach((database, encoded) -> {
-                    Layout layout = KeyOwnership.decoded(Bytes.of(encoded.toByteArray())).layout();
+                    Layout layout = KeyOwnership.decoded(Bytes.of(encoded.toByteArray()))
+                            .layout();
                     if (after.isMissedMove(database, layout)
                             && !before.isMissedMove(database, layout)
-                            && layout.groups().stream().map(GroupId::parse).allMatch(id -> before.findGroup(id).isPresent())) {
+                            && layout.groups().stream()
+                                    .map(GroupId::parse)
+                                    .allMatch(id -> before.findGroup(id).isPresent())) {
                         newest.merge(database, layout, (one, other) -> other.supersedes(one) ? other : one);
                     }
                 }));

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -125,7 +124,8 @@ public final class MoveCoordinator {
 
     /** Whether a layout comes from a {@linkplain Topology#isMissedMove missed move} to groups that exist. */
     public boolean isMissedMove(int database, Layout layout) {
-        return loader.topology().isMissedMove(database, layout) && layout.groups().stream().allMatch(this::exists);
+        return loader.topology().isMissedMove(database, layout)
+                && layout.groups().stream().allMatch(this::exists);
     }
 
     /**

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
-import java.util.Comparator;
 import io.meridian.control.controller.KeyCopies;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,7 +102,9 @@ final class CleanupQueue {
         Layout effective = database.effective();
         KeyOwnership ownership = ownershipIn(own, database);
         if (!database.missed().isEmpty() && effective.has(own.group()) && !mustFinishFirst(ownership, effective)) {
-            return database.missed().stream().max(Comparator.comparingLong(Layout::generation)).map(Missed::new);
+            return database.missed().stream()
+                    .max(Comparator.comparingLong(Layout::generation))
+                    .map(Missed::new);
         }
         if (effective.generation() == 0 && !own.residences().containsKey(database.id())) {
             return Optional.empty();
@@ -134,7 +136,8 @@ final class CleanupQueue {
     private static boolean mustFinishFirst(KeyOwnership ownership, Layout effective) {
         return LateFence.of(ownership).isPresent()
                 ? ownership.next().generation() <= effective.generation()
-                : ownership.stage() == KeyOwnership.Stage.LEFT && ownership.layout().generation() > effective.generation();
+                : ownership.stage() == KeyOwnership.Stage.LEFT
+                        && ownership.layout().generation() > effective.generation();
     }
 
     private static KeyOwnership ownershipIn(GroupStatus group, SettledDatabase database) {

@@ -76,7 +76,8 @@ final class Fallback {
                 }
             }
             if (residences.values().stream().anyMatch(one -> moves.isMissedMove(database.id(), one.layout()))) {
-                throw MoveException.retryable("a move of database " + database.name() + " that a failover missed is not settled yet");
+                throw MoveException.retryable(
+                        "a move of database " + database.name() + " that a failover missed is not settled yet");
             }
             copies = new KeyCopies(copies.layout(), residences);
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
-import java.util.function.Predicate;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.engine.Bytes;
@@ -16,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +71,8 @@ public final class ForgottenMoves {
     /** Replaces the layout in the topology, and then in these groups. Throws {@link MoveException}. */
     void impose(Database database, Layout current, Layout next, List<GroupSteps> groups) throws InterruptedException {
         if (!moves.replaceLayout(database, current, next)) {
-            throw MoveException.retryable("the metadata group did not accept the new layout of database " + database.name());
+            throw MoveException.retryable(
+                    "the metadata group did not accept the new layout of database " + database.name());
         }
         for (GroupSteps group : groups) {
             // Adopting would delete old keys, which only OldKeys may do.

@@ -31,7 +31,12 @@ final class KeyCopier implements AutoCloseable {
      * @param check called with each batch's heap size before it is sent, and with 0 between its chunks; may throw
      *     {@link MoveException}
      */
-    KeyCopier(MoveSourceReplica source, OutboundKeys outbound, GroupSteps target, long roundBytesMax, LongConsumer check) {
+    KeyCopier(
+            MoveSourceReplica source,
+            OutboundKeys outbound,
+            GroupSteps target,
+            long roundBytesMax,
+            LongConsumer check) {
         this.source = source;
         this.outbound = outbound;
         this.target = target;

@@ -32,22 +32,27 @@ record MissedMove(
         for (GroupSteps target : forgotten.queryGroups(database, missed).values()) {
             // Only a group that still serves the keys is fenced late, and saves its writes.
             if (target.ownership().next().generation() > missed.generation()) {
-                throw MoveException.retryable("a missed move of database " + database.name() + " is followed by another one");
+                throw MoveException.retryable(
+                        "a missed move of database " + database.name() + " is followed by another one");
             }
         }
         Layout current = layouts.newestRouted(database, moves.topology());
         Map<String, GroupSteps> groups = forgotten.queryGroups(database, current);
         List<GroupSteps> sources = groups.values().stream()
                 .filter(group -> isFencedFor(missed, group.ownership())
-                        || group.ownership().next().assignsMoreTo(group.ownership().group(), missed))
+                        || group.ownership()
+                                .next()
+                                .assignsMoreTo(group.ownership().group(), missed))
                 .toList();
         boolean isForOtherLeader = !sources.isEmpty()
-                && sources.stream().noneMatch(source -> source.ownership().group().equals(own));
+                && sources.stream()
+                        .noneMatch(source -> source.ownership().group().equals(own));
         if (isForOtherLeader || !moves.isMissedMove(database.id(), missed)) {
             return;
         }
         if (missed.generation() > current.generation()
-                && (sources.isEmpty() || (sources.size() == 1 && fenceIfUnwritten(database, sources.getFirst(), current, missed)))) {
+                && (sources.isEmpty()
+                        || (sources.size() == 1 && fenceIfUnwritten(database, sources.getFirst(), current, missed)))) {
             forgotten.impose(database, current, missed, List.of());
             return;
         }
@@ -97,7 +102,8 @@ record MissedMove(
         }
         LateFence.set(source, missed, moves);
         source.awaitAppliedLocally();
-        return !log.mayHaveWritten(partition, released, checked - 1, source.entry().index());
+        return !log.mayHaveWritten(
+                partition, released, checked - 1, source.entry().index());
     }
 
     /** Removes the fence of {@link #fenceIfUnwritten}, but not that of an earlier move. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
-import java.util.function.Predicate;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.move.CleanupQueue.Partition;
 import io.meridian.engine.Args;
@@ -42,6 +41,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,7 +141,8 @@ record MissedSwitch(
                 scan.take(record.get(), true);
             }
         } catch (IOException failed) {
-            throw MoveException.retryable("the log of group " + partition.group() + " was not read: " + FileErrors.text(failed));
+            throw MoveException.retryable(
+                    "the log of group " + partition.group() + " was not read: " + FileErrors.text(failed));
         }
         return isFound[0];
     }

@@ -246,7 +246,8 @@ final class MoveAttempt {
         requireMemory(target, to.has(move.getSource()) ? 0 : total);
         long apartMillis = requireClocksAgree(source, target);
         targetSteps.propose(Step.EXPECT, from);
-        try (KeyCopier copy = new KeyCopier(keys, beginCopy(keys), targetSteps, ROUND_BYTES_MAX, bytes -> check(target, bytes))) {
+        try (KeyCopier copy =
+                new KeyCopier(keys, beginCopy(keys), targetSteps, ROUND_BYTES_MAX, bytes -> check(target, bytes))) {
             // From here on, the copy itself notices hidden keys that need a higher level.
             requireLevel(source, target);
             requireNoChangeFeed(source);

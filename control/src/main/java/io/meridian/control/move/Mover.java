@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
-import io.meridian.engine.FeatureLevels;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.doctor.Finding;
 import io.meridian.control.move.CleanupQueue.Partition;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -30,6 +28,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,7 +112,9 @@ public final class Mover implements AutoCloseable {
         }
         scansLeft--;
         Optional<CleanupQueue.Assignment> assignment = cleanupQueue.next(
-                settledDatabases(input.groups()), input.groups(), System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
+                settledDatabases(input.groups()),
+                input.groups(),
+                System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
         errors.keySet().removeIf(partition -> !cleanupQueue.hasWork(partition));
         oldKeys.retainOnly(cleanupQueue::hasWork);
         assignment.ifPresent(now -> start(now.partition(), _ -> cleanUp(now.partition(), now.cleanup())));
@@ -373,7 +375,8 @@ public final class Mover implements AutoCloseable {
                 }
             }
             case CleanupQueue.Unfenced(Layout effective) -> fence(partition, effective);
-            case CleanupQueue.Missed(Layout layout) -> missedMove.settle(database(partition), partition.group(), layout);
+            case CleanupQueue.Missed(Layout layout) ->
+                missedMove.settle(database(partition), partition.group(), layout);
             case CleanupQueue.Unsaved() -> missedSwitch.save(partition);
             case CleanupQueue.Lacking(KeyOwnership ownership) -> fallBack(partition, ownership);
         }

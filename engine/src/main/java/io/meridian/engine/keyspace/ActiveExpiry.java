@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.DueHeap;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.placement.KeyOwnership;
 import java.util.ArrayList;
@@ -145,7 +145,8 @@ public final class ActiveExpiry {
     private boolean isServedElsewhere(int database) {
         KeyOwnership ownership = group.partialOwnership(database);
         return ownership != null
-                && (!ownership.servesAny() || (ownership.isSwitching() && group.featureLevel() >= FeatureLevels.LEVEL_4));
+                && (!ownership.servesAny()
+                        || (ownership.isSwitching() && group.featureLevel() >= FeatureLevels.LEVEL_4));
     }
 
     /** Removes expired fields of the hash that is due first, then sends the notifications and updates the counters. */

@@ -467,6 +467,8 @@ class MoveTest {
     /** A group that does not serve a key would remove it without a notification. */
     @Test
     void aKeyOfAPrefixThatExpiresDuringTheSwitchIsRemovedByItsNewOwner() {
+        us = new Group("us/0", 1, FeatureLevels.LEVEL_4);
+        eu = new Group("eu/0", 2, FeatureLevels.LEVEL_4);
         Layout second = PLACED.moved(Bytes.of("de:"), "eu/0");
         end(begin(PLACED), PLACED);
         us.tidy(PLACED);
@@ -478,7 +480,8 @@ class MoveTest {
         millis += 200;
 
         for (Group group : List.of(us, eu)) {
-            assertThat(Entries.apply(group.state, group.entries.expire(millis, 10))).containsExactly(Reply.ZERO);
+            assertThat(Entries.apply(group.state, group.entries.expire(millis, 10)))
+                    .containsExactly(Reply.ZERO);
         }
         copy(outbound);
         eu.step(Step.OPEN, second);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.consistency;
 
-import java.util.function.UnaryOperator;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
 import io.meridian.router.route.GroupRoute;
@@ -12,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A session's minimum index per group: it must never see an older state. Confined to the event loop. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.route;
 
-import io.meridian.router.token.SessionToken;
-import io.meridian.metadata.Topology;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
@@ -17,10 +15,12 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Topology;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientContext;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.NodeContext;
+import io.meridian.router.token.SessionToken;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -190,7 +190,9 @@ public final class Routing {
      * accept any write, although the keys are about to fall back to another group.
      */
     private void requireArrived(RoutedLayout now, GroupRoute route) {
-        if (isUnknown(route) ? !now.isKnownLocally(route) && !isArrivalRecorded(now, route) : mayHaveMissedMove(now, route)) {
+        if (isUnknown(route)
+                ? !now.isKnownLocally(route) && !isArrivalRecorded(now, route)
+                : mayHaveMissedMove(now, route)) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
     }
@@ -211,8 +213,8 @@ public final class Routing {
                 + (topology.move().filter(move -> move.getDatabase() == id).isPresent() ? 1 : 0);
         return now.layout().fences().stream()
                 .filter(fence -> fence.group().equals(route.name()))
-                .allMatch(fence ->
-                        now.layout().generation() <= generation && topology.surviving(fence).index() == fence.index());
+                .allMatch(fence -> now.layout().generation() <= generation
+                        && topology.surviving(fence).index() == fence.index());
     }
 
     private boolean mayHaveMissedMove(RoutedLayout now, GroupRoute route) {
@@ -270,7 +272,8 @@ public final class Routing {
         }
         return routeTable
                 .find(topology.metadataGroup().id().toString())
-                .map(route -> token.withEpochOf(new SessionToken.Seen(route.name(), route.view().incarnation(), 1, epoch)))
+                .map(route -> token.withEpochOf(
+                        new SessionToken.Seen(route.name(), route.view().incarnation(), 1, epoch)))
                 .orElse(token);
     }
 

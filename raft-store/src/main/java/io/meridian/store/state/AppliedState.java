@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
-import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
@@ -20,6 +19,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.keyspace.KeysSnapshot;
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.Residency;

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.info;
 
-import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.placement.KeyOwnership;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.LongQueryException;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.script.FunctionLibraries;
 import io.meridian.engine.script.ScriptCache;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Statistics on the numbered databases of a client's database, from the local replicas.
@@ -62,7 +62,12 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long aux
 
         private static Numbered of(KeyspaceView keys, long size, long expiring, long partlyExpiring) {
             return new Numbered(
-                    keys.number(), size, expiring, (double) expiring * keys.meanTtlMillis(), partlyExpiring, keys.memoryBytes());
+                    keys.number(),
+                    size,
+                    expiring,
+                    (double) expiring * keys.meanTtlMillis(),
+                    partlyExpiring,
+                    keys.memoryBytes());
         }
 
         /** Counts only the keys that the group serves. They are in hash order, so the first ones are a random sample. */
@@ -76,7 +81,8 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long aux
                 return true;
             });
             double scale = cursor == 0 ? 1 : (double) keys.size() / SAMPLE_KEYS;
-            return of(keys, Math.round(counts[0] * scale), Math.round(counts[1] * scale), Math.round(counts[2] * scale));
+            return of(
+                    keys, Math.round(counts[0] * scale), Math.round(counts[1] * scale), Math.round(counts[2] * scale));
         }
 
         private Numbered plus(Numbered other) {

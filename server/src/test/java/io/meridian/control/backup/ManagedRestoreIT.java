@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup;
 
-import java.io.InputStream;
-import io.meridian.engine.placement.KeyOwnership;
-import io.meridian.engine.apply.SnapshotReader;
-import io.meridian.engine.family.AllCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.apply.SnapshotReader;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.server.CommandLines;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
@@ -19,6 +18,7 @@ import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Replica;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -300,10 +300,13 @@ final class ManagedRestoreIT {
                 assertThat(result.status()).as(result.output()).isZero();
             }
             Await.until("the second group has deleted its copy", () -> {
-                KeyOwnership left = cluster.replica("ap-1", "ap").ownerships().get(moved.record().getId());
-                return !left.servesAny() && left.stage() == KeyOwnership.Stage.SETTLED;
+                KeyOwnership left = cluster.replica("ap-1", "ap")
+                        .ownerships()
+                        .get(moved.record().getId());
+                return left != null && !left.servesAny() && left.stage() == KeyOwnership.Stage.SETTLED;
             });
-            String backup = "admin backup --group ap/0 --admin %s --admin-token root-key".formatted(cluster.adminUrl("ap-1"));
+            String backup =
+                    "admin backup --group ap/0 --admin %s --admin-token root-key".formatted(cluster.adminUrl("ap-1"));
             assertThat(CommandLines.run(List.of(backup.split(" "))).status()).isZero();
         }
         for (Path file : filesIn(ofFirstGroup)) {
@@ -316,8 +319,11 @@ final class ManagedRestoreIT {
             restore(cluster, "eu-1");
         }
 
-        try (InputStream in = Files.newInputStream(folder.resolve("new/eu-1/store/groups/g-eu_002f0/restored/keyspace"))) {
-            assertThat(SnapshotReader.read(in, AllCommands.TABLE, Runnable::run).ownerships().get(moved.record().getId()))
+        try (InputStream in =
+                Files.newInputStream(folder.resolve("new/eu-1/store/groups/g-eu_002f0/restored/keyspace"))) {
+            assertThat(SnapshotReader.read(in, AllCommands.TABLE, Runnable::run)
+                            .ownerships()
+                            .get(moved.record().getId()))
                     .isNotNull()
                     .matches(ownership -> ownership.contenders().contains("us/0"));
         }

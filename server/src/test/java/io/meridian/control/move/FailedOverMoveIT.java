@@ -244,7 +244,8 @@ final class FailedOverMoveIT {
     @Tag("long")
     void writesAtASourceThatMissedTheSwitchAreKeptAsLostWrites(boolean isLogCompacted) throws Exception {
         ClusterPlan plan = new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "")
-                .with("raft: {level-max: 3, election: 700ms, retained-log-bytes: " + (isLogCompacted ? "0" : "1GiB") + "}");
+                .with("raft: {level-max: 3, election: 700ms, retained-log-bytes: " + (isLogCompacted ? "0" : "1GiB")
+                        + "}");
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");

@@ -32,7 +32,11 @@ final class KeyCopierIT {
             target.propose(Step.EXPECT, FIRST);
             MoveSourceReplica source = cluster.replica("us-1", "us").moveSource();
             try (KeyCopier copy = new KeyCopier(
-                    source, source.begin(0, FIRST, FIRST.moved(Bytes.EMPTY, "us/1"), "us/1"), target, 100_000, _ -> {})) {
+                    source,
+                    source.begin(0, FIRST, FIRST.moved(Bytes.EMPTY, "us/1"), "us/1"),
+                    target,
+                    100_000,
+                    _ -> {})) {
                 while (copy.copyNextBatch()) {}
                 client.pipeline(List.of("SETRANGE largest 500000 x", "SETRANGE a 30000 x"));
                 copy.copyChanges();
@@ -42,7 +46,9 @@ final class KeyCopierIT {
                 client.pipeline(List.of("SETRANGE b 60000 x", "SETRANGE c 60000 x", "SETRANGE d 60000 x"));
 
                 assertThatThrownBy(copy::copyChanges)
-                        .isInstanceOfSatisfying(MoveException.class, refused -> assertThat(refused.reason()).contains("more than 100000 bytes"));
+                        .isInstanceOfSatisfying(
+                                MoveException.class,
+                                refused -> assertThat(refused.reason()).contains("more than 100000 bytes"));
                 assertThat(target.entry()).isEqualTo(last);
             }
         }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.geo;
 
-import io.meridian.engine.Bytes;
-import io.meridian.engine.placement.Layout;
-import io.meridian.metadata.Database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.edge.EdgeFixture;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Database;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -96,14 +96,19 @@ final class MissedFailoverIT {
             Database database = cluster.node("eu-1").router().catalog().find(0).orElseThrow();
             Layout fenced = cluster.node("eu-1").topology().layoutOf(database);
             Layout later = fenced.moved(Bytes.EMPTY, "eu/0").withoutFenceOf("us/0");
-            Await.until("the layout is replaced", () -> cluster.node("eu-1").metadata().moves().replaceLayout(database, fenced, later));
-            Await.until("the router follows", () -> cluster.node("eu-1").router().layouts().now(0).equals(later));
+            Await.until(
+                    "the layout is replaced",
+                    () -> cluster.node("eu-1").metadata().moves().replaceLayout(database, fenced, later));
+            Await.until(
+                    "the router follows",
+                    () -> cluster.node("eu-1").router().layouts().now(0).equals(later));
 
             try (Client moved = cluster.client("eu-1")) {
                 assertThat(moved.run("SET k after")).isEqualTo("OK");
                 String token = moved.run("MERIDIAN TOKEN");
                 assertThat(moved.run("MERIDIAN SYNC " + token + " 5000")).isEqualTo("OK");
-                assertThat(old.run("MERIDIAN SYNC " + token + " 100")).startsWith("-CLUSTERDOWN this node has missed a failover");
+                assertThat(old.run("MERIDIAN SYNC " + token + " 100"))
+                        .startsWith("-CLUSTERDOWN this node has missed a failover");
             }
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.dump;
 
-import io.meridian.engine.FeatureLevels;
 import static io.meridian.engine.command.Family.MERIDIAN;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.FROM_NODES;
@@ -13,6 +12,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
