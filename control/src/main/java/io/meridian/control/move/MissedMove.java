@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settles a {@linkplain Topology#isMissedMove move that a failover has missed}, once its target is reachable (ADR 0065).
+ * Settles a {@linkplain Topology#isMissedMove missed move}, once its target is reachable (ADR 0065).
  *
- * <p>The move stands if its source has accepted no write to the keys since the failover. Otherwise the survivors' layout
- * outranks it, and the target gets a {@link LateFence}. Only the topology stores the decision, so a later leader can
- * start over. Not thread-safe; its methods throw {@link MoveException}.
+ * <p>The move stands if its source has accepted no write to the keys since the failover. Otherwise the survivors'
+ * layout outranks it, and the target gets a {@link LateFence}. Only the topology stores the decision, so a later leader
+ * can start over. Not thread-safe; its methods throw {@link MoveException}.
  */
 record MissedMove(
         Layouts layouts, InternalProposer proposer, MoveCoordinator moves, MissedSwitch log, ForgottenMoves forgotten) {

@@ -319,7 +319,7 @@ public final class Mover implements AutoCloseable {
         return false;
     }
 
-    /** A group that has given away only some keys must not delay the expiry of the others while it keeps the old ones. */
+    /** A group that keeps the old keys of a prefix must not delay the expiry of those that it still serves. */
     private void resumeExpiry(Partition partition, Layout effective) throws InterruptedException {
         Predicate<KeyOwnership> isDue = ownership -> ownership.stage() == KeyOwnership.Stage.LEFT
                 && ownership.isSwitching()

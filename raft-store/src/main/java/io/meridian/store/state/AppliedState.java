@@ -19,7 +19,6 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.keyspace.KeysSnapshot;
-import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.Residency;
@@ -255,7 +254,7 @@ public final class AppliedState {
     /** See {@code Replica.readCounters}. */
     public void readCounters(int database, Query query) {
         if (tryRead(group -> query.answer(group.view(database, 0, readContext))).isEmpty()) {
-            KeyspaceView unlocked = state.view(database, 0, readContext);
+            var unlocked = state.view(database, 0, readContext);
             unlocked.requireShort(); // refuses to visit keys
             var _ = query.answer(unlocked);
         }

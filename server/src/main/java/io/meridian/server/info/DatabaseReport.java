@@ -70,7 +70,7 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long aux
                     keys.memoryBytes());
         }
 
-        /** Counts only the keys that the group serves. They are in hash order, so the first ones are a random sample. */
+        /** Counts only the served keys. Keys are in hash order, so the first ones are a random sample. */
         private static Numbered sampled(KeyspaceView keys) {
             keys.expectUnboundedWork();
             long[] counts = new long[3];
