@@ -44,6 +44,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 final class TopicFailoverIT {
     private static final String SETTINGS = "raft: {election: 700ms, retained-log-bytes: 0}\n";
+    /** A missed move then stands even if its source has accepted writes. */
+    private static final String AT_LEVEL_3 = SETTINGS.replace("{", "{level-max: 3, ");
+
     private static final long PRODUCER = 7;
 
     @TempDir
@@ -199,7 +202,7 @@ final class TopicFailoverIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theRecordsOfASourceThatMissedTheSwitchAreKeptAndTheEpochDoesNotFall(boolean isLogCompacted) throws Exception {
-        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS));
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, AT_LEVEL_3));
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             missTheSwitch(cluster, operator);
@@ -232,8 +235,31 @@ final class TopicFailoverIT {
     }
 
     @Test
-    void consumersOfASourceThatMissedTheSwitchSkipNoRecord() throws Exception {
+    void recordsAfterAFailoverOutrankAMissedMove() throws Exception {
         ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            missTheSwitch(cluster, operator);
+            try (KafkaProducer<String, String> producer =
+                    KafkaClients.of(cluster, "us-1").producer()) {
+                send(producer, "survivor");
+            }
+            int seen = cluster.replica("us-1", "ap").moveSource().topics(0).epoch();
+
+            cluster.start("eu-1");
+
+            Await.until(
+                    "the target has reported where it diverged",
+                    () -> cluster.replica("us-1", "ap").moveSource().topics(0).epoch() > seen);
+            assertValues(cluster, "eu-1", List.of("early", "survivor"));
+            assertThat(operator.runUntilDone("eu-1", "replay-lost?run=3")).contains("replayed 1 writes");
+            assertValues(cluster, "us-1", List.of("early", "survivor", "new-2"));
+        }
+    }
+
+    @Test
+    void consumersOfASourceThatMissedTheSwitchSkipNoRecord() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, AT_LEVEL_3));
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             missTheSwitch(cluster, operator);
