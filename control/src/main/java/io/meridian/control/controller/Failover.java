@@ -314,13 +314,16 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 .orElseThrow(() -> new RefusedException("no responding node has a replica of group " + group.id()));
         List<TermEnd> terms = best.getValue().getTermsList();
         edit.moveHome(group.id(), to, node -> replicaReports.responds(node) && !replicaReports.hasFailed(node, group));
+        // An earlier version reports no level, and would follow a missed move.
+        boolean recordsMoves = best.getValue().getFeatureLevel() >= FeatureLevels.LEVEL_4
+                && copies.values().stream().allMatch(copy -> copy.getFeatureLevel() > 0);
         edit.startEpoch(
                 group.id(),
                 Epoch.newBuilder()
                         .setSource(best.getKey().name())
                         .addAllTerms(terms)
                         .setStartedMillis(nowMillis)
-                        .setHasRecordedMoves(replicaReports.featureLevel() >= FeatureLevels.LEVEL_4)
+                        .setHasRecordedMoves(recordsMoves)
                         .build());
         long index = terms.getFirst().getIndex();
         long committed = replicaReports

@@ -3,7 +3,6 @@ package io.meridian.control.controller;
 
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
@@ -120,7 +119,8 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
     }
 
     private boolean recordsMoves() {
-        return replicaReports.featureLevel() >= FeatureLevels.LEVEL_4;
+        return lost.stream()
+                .allMatch(group -> next.group(group.id()).lineage().getEpoch().getHasRecordedMoves());
     }
 
     private boolean isLost(String group) {

@@ -212,15 +212,6 @@ record ReplicaReports(
         return of(group).mapToLong(ReplicaReport::getMemoryBytes).max().orElse(0);
     }
 
-    /** The highest feature level that any group has reached, which all nodes therefore support. */
-    int featureLevel() {
-        return reports.values().stream()
-                .flatMap(List::stream)
-                .mapToInt(ReplicaReport::getFeatureLevel)
-                .max()
-                .orElse(0);
-    }
-
     /** Whether any replica of a group has keys, in memory or asleep. */
     boolean hasKeys(Group group) {
         return of(group).anyMatch(report -> report.getMemoryBytes() > 0 || report.getSleepingBytes() > 0);

@@ -22,6 +22,9 @@ public interface LocalReplica {
 
     int featureLevel();
 
+    /** Whether it has applied its log, which after a restart takes a leader or a few election timeouts. */
+    boolean isReadable();
+
     /** The leader's applied index as of its last staleness probe; 0 if it has never answered. */
     long leaderIndex();
 

@@ -166,7 +166,10 @@ public final class Members {
                                 ? 0
                                 : status.stalenessMillis().orElse(Long.MAX_VALUE))
                 .setLeaderSilenceMillis(replica.leaderSilenceMillis())
-                .setFeatureLevel(replica.featureLevel())
+                .setFeatureLevel(
+                        replica.isReadable()
+                                ? replica.featureLevel()
+                                : context.transport().levelsOf(self).allowed())
                 .setMemoryBytes(replica.memoryBytes())
                 .setSleepingBytes(replica.sleepingBytes())
                 .setMissingSegments(repair.status().missingSegments())

@@ -216,7 +216,6 @@ final class FailedOverMoveIT {
         }
         cluster.kill("ap-1", "eu-1");
         cluster.start("us-1");
-        Await.until("us has loaded ap's group", () -> cluster.isServing("us-1") && keysIn(cluster, "us-1", "ap/0") > 0);
         operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
     }
 
