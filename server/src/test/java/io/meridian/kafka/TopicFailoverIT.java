@@ -252,8 +252,9 @@ final class TopicFailoverIT {
                     "the target has reported where it diverged",
                     () -> cluster.replica("us-1", "ap").moveSource().topics(0).epoch() > seen);
             assertValues(cluster, "eu-1", List.of("early", "survivor"));
-            assertThat(operator.runUntilDone("eu-1", "replay-lost?run=3")).contains("replayed 1 writes");
-            assertValues(cluster, "us-1", List.of("early", "survivor", "new-2"));
+            // One is in the node's old replica of the source, and one in the target.
+            assertThat(operator.runUntilDone("eu-1", "replay-lost?run=3")).contains("replayed 2 writes");
+            assertValues(cluster, "us-1", List.of("early", "survivor", "new-1", "new-2"));
         }
     }
 
