@@ -171,7 +171,7 @@ public final class GroupState {
 
     /** See {@link io.meridian.engine.keyspace.OutboundKeys.Tracker#begin}; needs the shared lock. */
     public OutboundKeys beginOutboundKeys(int database, Layout from, Layout to, String target) {
-        return keys.outboundKeys().begin(database, from, to, target);
+        return keys.outboundKeys().begin(database, from, to, target, epoch());
     }
 
     /** The index of the last completely applied entry; initially 0. */

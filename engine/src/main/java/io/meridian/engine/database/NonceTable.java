@@ -3,10 +3,12 @@ package io.meridian.engine.database;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
+import io.meridian.engine.EntryContext;
 import io.meridian.engine.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -56,6 +58,11 @@ public final class NonceTable {
     }
 
     private record Nonce(long second, long fingerprint) implements Comparable<Nonce> {
+        /** The entry that lets this signature be claimed once more, by the request that a main group has accepted. */
+        Nonce passIn(long mainEpoch) {
+            return new Nonce(second, fingerprint ^ EntryContext.mix(mainEpoch + 1));
+        }
+
         @Override
         public int compareTo(Nonce other) {
             return second != other.second
@@ -100,6 +107,19 @@ public final class NonceTable {
         nonces.add(nonce);
         memory.add(NONCE_BYTES);
         return Verdict.ACCEPTED;
+    }
+
+    /**
+     * Like {@link #claim}, in a further group of a split database.
+     *
+     * @param mainEpoch the epoch in which the main group has accepted the signature
+     */
+    public Verdict claimInPart(long createdSeconds, long fingerprint, long nowSeconds, long mainEpoch) {
+        if (nonces.remove(new Nonce(createdSeconds, fingerprint).passIn(mainEpoch))) {
+            memory.add(-NONCE_BYTES);
+            return Verdict.ACCEPTED;
+        }
+        return claim(createdSeconds, fingerprint, nowSeconds);
     }
 
     /** Drops the signatures that are too old, and those from a clock that was far ahead. */
@@ -197,8 +217,13 @@ public final class NonceTable {
         };
     }
 
-    /** Adds what {@link #frozen} wrote, so that whatever either table refuses is refused. */
-    public void addFrom(ByteReader in, long nowSeconds) {
+    /**
+     * Adds what {@link #frozen} wrote, so that whatever either table refuses is refused.
+     *
+     * @param mainEpoch present if the table is that of a group that stays the main one. The requests that it has
+     *     accepted may be waiting for the keys that arrive with it, so each gets a pass for {@link #claimInPart}
+     */
+    public void addFrom(ByteReader in, long nowSeconds, OptionalLong mainEpoch) {
         TreeMap<Long, Long> ranges = new TreeMap<>(closed);
         for (int left = in.count(); left > 0; left--) {
             ranges.merge(in.i64(), in.i64(), Math::max);
@@ -210,7 +235,10 @@ public final class NonceTable {
         }
         int before = nonces.size();
         for (int left = in.count(); left > 0; left--) {
-            nonces.add(new Nonce(in.i64(), in.i64()));
+            Nonce nonce = new Nonce(in.i64(), in.i64());
+            if (nonces.add(nonce) && mainEpoch.isPresent()) {
+                nonces.add(nonce.passIn(mainEpoch.getAsLong()));
+            }
         }
         nonces.removeIf(nonce -> isClosed(nonce.second));
         memory.add((long) NONCE_BYTES * (nonces.size() - before));

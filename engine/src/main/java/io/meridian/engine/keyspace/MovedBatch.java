@@ -16,6 +16,7 @@ import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 
 /**
@@ -35,6 +36,7 @@ import java.util.Queue;
  *       | 24 usage of the topics                       see TopicUsage
  *       | 25 nonces                                    as in a snapshot, but added to the existing ones
  *       | 26 the last import                           see ImportProgress
+ *       | 27 epoch:i64 nonces                          like 25, from a group that stays the main one
  * </pre>
  */
 final class MovedBatch {
@@ -51,6 +53,7 @@ final class MovedBatch {
     static final int TOPIC_USAGE = 24;
     static final int MORE_NONCES = 25;
     static final int IMPORT = 26;
+    static final int MAIN_NONCES = 27;
     static final int RECORD = 6;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
@@ -93,7 +96,14 @@ final class MovedBatch {
                 case USERS -> keys.auxiliary().users(database, AclUsers.readFrom(in));
                 case USAGE -> keys.auxiliary().usage(database, UsageByDay.readFrom(in));
                 case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
-                case MORE_NONCES -> keys.auxiliary().noncesToChange(database).addFrom(in, keys.wallSecond(nowMillis));
+                case MORE_NONCES ->
+                    keys.auxiliary()
+                            .noncesToChange(database)
+                            .addFrom(in, keys.wallSecond(nowMillis), OptionalLong.empty());
+                case MAIN_NONCES -> {
+                    OptionalLong epoch = OptionalLong.of(in.i64());
+                    keys.auxiliary().noncesToChange(database).addFrom(in, keys.wallSecond(nowMillis), epoch);
+                }
                 case IMPORT -> keys.auxiliary().importProgress(database, ImportProgress.readFrom(in));
                 case USAGE_EXTRAS -> keys.auxiliary().usageToChange(database).readExtrasFrom(in);
                 case QUEUE_USAGE -> keys.auxiliary().queueUsage(database, QueueUsage.readFrom(in));

@@ -53,6 +53,7 @@ public final class OutboundKeys {
     private final Layout to;
     private final String target;
     private final int initialLevel;
+    private final long epoch;
     // In order of first change.
     private final Set<Effects.Name> changed = new LinkedHashSet<>();
     private long changedBytes;
@@ -127,7 +128,8 @@ public final class OutboundKeys {
         }
     }
 
-    OutboundKeys(GroupKeys keys, int database, Layout from, Layout to, String target) {
+    OutboundKeys(GroupKeys keys, int database, Layout from, Layout to, String target, long epoch) {
+        this.epoch = epoch;
         this.keys = keys;
         this.database = database;
         this.from = from;
@@ -305,12 +307,15 @@ public final class OutboundKeys {
                 batch.add(MovedBatch.IMPORT, new ImportProgress(last.id(), last.commands(), 0)::writeTo);
             }
         }
-        // A group that stays the main one keeps its signatures to itself. They include those of the requests that wait
-        // for this move, which the target would refuse.
         KeyOwnership own = auxiliary.ownerships().partial(database);
         if (movesMain() || (hasLevel4 && own != null && !own.group().equals(from.main()))) {
             int kind = hasLevel4 ? MovedBatch.MORE_NONCES : MovedBatch.NONCES;
             auxiliary.nonces(database).ifPresent(nonces -> batch.add(kind, nonces.frozen()));
+        } else if (hasLevel4) {
+            Consumer<ByteWriter> header = out -> out.i64(epoch);
+            auxiliary
+                    .nonces(database)
+                    .ifPresent(nonces -> batch.add(MovedBatch.MAIN_NONCES, header.andThen(nonces.frozen())));
         }
         DatabaseCopy copy = auxiliary.databases().find(database);
         if (copy != null) {
@@ -345,13 +350,17 @@ public final class OutboundKeys {
             this.keys = keys;
         }
 
-        /** Starts reading the keys that the new layout assigns to the target group; aborts any earlier copy. */
-        public OutboundKeys begin(int database, Layout from, Layout to, String target) {
+        /**
+         * Starts reading the keys that the new layout assigns to the target group; aborts any earlier copy.
+         *
+         * @param epoch the number of the group's last failover
+         */
+        public OutboundKeys begin(int database, Layout from, Layout to, String target, long epoch) {
             if (current != null) {
                 current.fail("another move has started");
                 end(current);
             }
-            OutboundKeys started = new OutboundKeys(keys, database, from, to, target);
+            OutboundKeys started = new OutboundKeys(keys, database, from, to, target, epoch);
             current = started;
             attachAll(database);
             return started;

@@ -50,7 +50,14 @@ class MovedAuxiliaryStateTest {
 
         Verdict claim(long createdSeconds, long fingerprint, long nowSeconds) {
             Args line = SignatureCommands.claimLine(createdSeconds, fingerprint, nowSeconds);
-            return SignatureCommands.verdictIn(write(SignatureCommands.forPart(line)))
+            return SignatureCommands.verdictIn(write(SignatureCommands.forPart(line, 0)))
+                    .orElseThrow();
+        }
+
+        /** A claim that the main group has accepted after a failover. */
+        Verdict claimInNextEpoch(long fingerprint) {
+            Args line = SignatureCommands.claimLine(NOW_SECONDS, fingerprint, NOW_SECONDS);
+            return SignatureCommands.verdictIn(write(SignatureCommands.forPart(line, 1)))
                     .orElseThrow();
         }
 
@@ -152,6 +159,28 @@ class MovedAuxiliaryStateTest {
 
         move("a:", us, eu);
 
-        assertThat(eu.claim(1)).isEqualTo(Verdict.ACCEPTED);
+        assertThat(List.of(eu.claim(1), eu.claim(1))).containsExactly(Verdict.ACCEPTED, Verdict.REPLAYED);
+    }
+
+    @Test
+    void aPrefixThatLeavesTheMainGroupRefusesItsSignaturesFromAnotherEpoch() {
+        assertThat(us.claim(1)).isEqualTo(Verdict.ACCEPTED);
+
+        move("a:", us, eu);
+        assertThat(eu.claimInNextEpoch(1)).isEqualTo(Verdict.REPLAYED);
+
+        move("a:", eu, ap);
+        assertThat(ap.claimInNextEpoch(1)).isEqualTo(Verdict.REPLAYED);
+        assertThat(ap.claimInNextEpoch(2)).isEqualTo(Verdict.ACCEPTED);
+    }
+
+    @Test
+    void aWaitingRequestIsRefusedIfAnotherEpochHasRunItInTheTarget() {
+        move("a:", us, eu);
+        assertThat(List.of(us.claim(1), eu.claimInNextEpoch(1))).containsOnly(Verdict.ACCEPTED);
+
+        move("b:", us, eu);
+
+        assertThat(eu.claim(1)).isEqualTo(Verdict.REPLAYED);
     }
 }

@@ -36,8 +36,11 @@ public final class SignatureClaims {
     // Null unless the current request is signed.
     private @Nullable Claim claim;
 
-    /** @param verdicts OK or an error, for each group that has answered */
-    private record Claim(Args line, Map<GroupRoute, Reply> verdicts) {}
+    /**
+     * @param mainEpoch that of the main group when it recorded the signature
+     * @param verdicts OK or an error, for each group that has answered
+     */
+    private record Claim(Args line, long mainEpoch, Map<GroupRoute, Reply> verdicts) {}
 
     public SignatureClaims(SessionParts parts, PipelineOrder order, Writes writes, Transactions transactions) {
         this.client = parts.client();
@@ -49,7 +52,9 @@ public final class SignatureClaims {
 
     /** Takes the command with which the main group has just recorded the request's signature; null for no signature. */
     public void begin(@Nullable Args line) {
-        claim = line == null ? null : new Claim(line, new HashMap<>(Map.of(routing.current(), Reply.OK)));
+        claim = line == null
+                ? null
+                : new Claim(line, routing.current().epoch(), new HashMap<>(Map.of(routing.current(), Reply.OK)));
     }
 
     /**
@@ -86,7 +91,7 @@ public final class SignatureClaims {
     private void send(Claim open, GroupRoute route) {
         routing.use(route);
         order.suspend();
-        Args line = SignatureCommands.forPart(open.line());
+        Args line = SignatureCommands.forPart(open.line(), open.mainEpoch());
         writes.send(client.node().commands().require(line).spec(), line, reply -> {
             open.verdicts().put(route, verdictOf(reply));
             order.resume();

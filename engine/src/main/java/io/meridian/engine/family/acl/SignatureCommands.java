@@ -64,11 +64,18 @@ public final class SignatureCommands {
         return Args.of("MERIDIAN", "NONCE", Long.toString(nowSeconds));
     }
 
-    /** The same claim or expiry for a group of a split database other than its main one. Needs feature level 4. */
+    /** The same expiry for a group of a split database other than its main one. Needs feature level 4. */
     public static Args forPart(Args line) {
         List<Bytes> words = new ArrayList<>(line.bytesFrom(0));
         words.add(Bytes.of(PART));
         return Args.of(words);
+    }
+
+    /** The claim for {@link NonceTable#claimInPart}. Needs feature level 4. */
+    public static Args forPart(Args claim, long mainEpoch) {
+        List<Bytes> words = new ArrayList<>(claim.bytesFrom(0));
+        words.add(Bytes.of(Long.toString(mainEpoch)));
+        return forPart(Args.of(words));
     }
 
     /** The verdict in the reply to a claim; empty if the reply is an error. */
@@ -78,7 +85,7 @@ public final class SignatureCommands {
                 .findFirst();
     }
 
-    /** MERIDIAN NONCE now [created fingerprint] [PART] */
+    /** MERIDIAN NONCE now [created fingerprint [mainEpoch]] [PART] */
     private static Mutation nonce(Args args) {
         long nowSeconds = args.longAt(2);
         // Without PART, a former main group must refuse a node that has missed the move.
@@ -94,11 +101,17 @@ public final class SignatureCommands {
                 return Reply.OK;
             };
         }
-        if (count != 5) {
+        if (count != 5 && !(isPart && count == 6)) {
             throw new CommandException(Errors.wrongArity("MERIDIAN|NONCE"));
         }
         long createdSeconds = args.longAt(3);
         long fingerprint = args.longAt(4);
+        if (count == 6) {
+            long mainEpoch = args.longAt(5);
+            return (keys, _) -> Reply.Bulk.of(table.apply(keys)
+                    .claimInPart(createdSeconds, fingerprint, nowSeconds, mainEpoch)
+                    .name());
+        }
         return (keys, _) -> Reply.Bulk.of(
                 table.apply(keys).claim(createdSeconds, fingerprint, nowSeconds).name());
     }
