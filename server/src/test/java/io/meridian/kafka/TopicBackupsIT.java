@@ -219,7 +219,7 @@ final class TopicBackupsIT {
     @Test
     void aSegmentThatEveryReplicaLacksIsLeftOutAndReported() throws Exception {
         ClusterPlan plan = plan(ClusterPlan.oneRegion(3));
-        String lost = "offsets 0 to 2 of database 0";
+        String lost = "offsets 0 to 0 of database 0";
         List<String> expected;
         Tenant shop;
         try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
@@ -229,7 +229,7 @@ final class TopicBackupsIT {
             createTopic(clientsOf(cluster, NODE, shop));
             var _ = produce(clientsOf(cluster, NODE, shop), "intact", 1);
             createTopic(KafkaClients.of(cluster, NODE));
-            expected = produce(KafkaClients.of(cluster, NODE), "saved", 4).subList(3, 4);
+            expected = produce(KafkaClients.of(cluster, NODE), "saved", 4).subList(1, 4);
             for (String node : plan.nodes()) {
                 damageFirstSegment(cluster, node, 0, 0);
             }
@@ -258,7 +258,7 @@ final class TopicBackupsIT {
                 consumer.assign(List.of(CLICKS));
                 consumer.seek(CLICKS, 0);
                 assertThatThrownBy(() -> readToEnd(consumer)).hasMessageContaining("corrupt message");
-                consumer.seek(CLICKS, 3);
+                consumer.seek(CLICKS, 1);
                 assertThat(readToEnd(consumer)).isEqualTo(expected);
             }
             backUpGroups(cluster);
