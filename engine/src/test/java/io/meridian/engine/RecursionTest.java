@@ -59,6 +59,7 @@ class RecursionTest {
             entry("LargeObject", DOCUMENT),
             entry("Merge", DOCUMENT),
             entry("NarrowFloats", DOCUMENT),
+            entry("RdbJson", DOCUMENT),
             entry("Filter", PATH),
             entry("PathParser", PATH),
             entry("Selection", PATH),
