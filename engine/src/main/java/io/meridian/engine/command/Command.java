@@ -9,7 +9,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.lock.LongQueryException;
+import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.notify.KeyEvent;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.database.RemovalHistory;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.topic.capture.FeedChanges;

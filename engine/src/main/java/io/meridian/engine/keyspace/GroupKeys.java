@@ -9,6 +9,7 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.database.RemovalHistory;
 import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
@@ -54,7 +55,7 @@ public final class GroupKeys {
     static final long SHORT_WORK_MAX = 10_000;
 
     private final SipHash hash;
-    private final RemovalHistory removals = new RemovalHistory();
+    private final RemovalHistory removals = new RemovalHistory(NUMBERS);
     private final MemoryAccount memory = new MemoryAccount();
     private final InPlaceChanges inPlace = new InPlaceChanges();
     private final Common common;

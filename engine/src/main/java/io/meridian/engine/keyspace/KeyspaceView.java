@@ -10,7 +10,6 @@ import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
 import io.meridian.engine.lock.LockPause;
-import io.meridian.engine.lock.LongQueryException;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;

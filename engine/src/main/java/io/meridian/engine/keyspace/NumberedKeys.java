@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.database.RemovalHistory;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;

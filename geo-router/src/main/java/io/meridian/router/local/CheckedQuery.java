@@ -9,7 +9,7 @@ import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.TokenCheck;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.lock.LongQueryException;
+import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Environment;
 import java.util.Objects;

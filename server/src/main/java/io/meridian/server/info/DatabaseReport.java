@@ -5,7 +5,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.lock.LongQueryException;
+import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.script.FunctionLibraries;
 import io.meridian.engine.script.ScriptCache;

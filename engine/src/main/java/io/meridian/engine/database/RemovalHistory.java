@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.keyspace;
+package io.meridian.engine.database;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
@@ -16,17 +16,23 @@ import org.jspecify.annotations.Nullable;
  * distinguished, so a transaction may abort needlessly. This is replicated state, changed under the group's exclusive
  * lock.
  */
-final class RemovalHistory {
+public final class RemovalHistory {
     // 16,384 buckets, like Redis Cluster's slots: 128 KiB per group, allocated on the first removal.
     private static final int BUCKET_BITS = 14;
     private static final int BUCKETS = 1 << BUCKET_BITS;
 
+    private final int numbers;
     private long @Nullable [] latest;
     // The version at which each numbered database was last flushed or swapped.
     private final TreeMap<Long, Long> flushed = new TreeMap<>();
 
+    /** @param numbers how many numbered databases each database has */
+    public RemovalHistory(int numbers) {
+        this.numbers = numbers;
+    }
+
     /** Records the removal of a key that was last changed at this version. */
-    void removed(int tag, long version) {
+    public void removed(int tag, long version) {
         if (latest == null) {
             latest = new long[BUCKETS];
         }
@@ -35,30 +41,30 @@ final class RemovalHistory {
     }
 
     /** Records that a numbered database was flushed or swapped at this version. */
-    void flushed(int database, int number, long version) {
+    public void flushed(int database, int number, long version) {
         flushed.put(idOf(database, number), version);
     }
 
-    private static long idOf(int database, int number) {
-        return (long) database * GroupKeys.NUMBERS + number;
+    private long idOf(int database, int number) {
+        return (long) database * numbers + number;
     }
 
-    void forgetFlushed(int database) {
-        flushed.subMap(idOf(database, 0), idOf(database, GroupKeys.NUMBERS)).clear();
+    public void forgetFlushed(int database) {
+        flushed.subMap(idOf(database, 0), idOf(database, numbers)).clear();
     }
 
-    void forgetFlushed() {
+    public void forgetFlushed() {
         flushed.clear();
     }
 
     /** The highest version that a missing key may have had. */
-    long latest(int tag, int database, int number) {
+    public long latest(int tag, int database, int number) {
         long ofBucket = latest == null ? 0 : latest[tag >>> (Integer.SIZE - BUCKET_BITS)];
         return Math.max(ofBucket, flushedAt(database, number));
     }
 
     /** The version at which a numbered database was last flushed or swapped; 0 if it never was. */
-    long flushedAt(int database, int number) {
+    public long flushedAt(int database, int number) {
         return flushed.getOrDefault(idOf(database, number), 0L);
     }
 
@@ -70,7 +76,7 @@ final class RemovalHistory {
      *            flushed:varint (databaseAndNumber:varint version:varint)*
      * </pre>
      */
-    void writeTo(ByteWriter out) {
+    public void writeTo(ByteWriter out) {
         int count = 0;
         for (int bucket = 0; latest != null && bucket < BUCKETS; bucket++) {
             count += latest[bucket] > 0 ? 1 : 0;
@@ -92,7 +98,7 @@ final class RemovalHistory {
     }
 
     /** Loads what {@link #writeTo} wrote; this object must still be empty. */
-    void readFrom(ByteReader in) {
+    public void readFrom(ByteReader in) {
         long bucket = -1;
         for (int left = in.count(); left > 0; left--) {
             bucket += 1 + in.varint();
