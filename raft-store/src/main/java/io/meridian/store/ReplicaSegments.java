@@ -70,7 +70,7 @@ record ReplicaSegments(
 
     @Override
     public boolean isVoter() {
-        return quorum.includeSelf();
+        return quorum.includesSelf();
     }
 
     @Override

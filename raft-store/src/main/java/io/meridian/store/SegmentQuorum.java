@@ -49,7 +49,7 @@ final class SegmentQuorum implements ReplicaRepair.Voters {
     }
 
     @Override
-    public boolean includeSelf() {
+    public boolean includesSelf() {
         RaftConfiguration members = configuration.get();
         return members.shouldVote() || members.voterOn(context.node()).isPresent();
     }

@@ -328,7 +328,7 @@ public final class ManagedDatabases {
 
     /**
      * Throws unless a database without a record certainly does not exist. After a failover or restore of the metadata
-     * group, a group or a region that has not been heard yet may have one whose record was lost.
+     * group, a group or region that has not answered since may have one whose record was lost.
      * The caller has just synced.
      */
     public void requireAllRecords() {

@@ -74,7 +74,10 @@ final class LeftoverReplicas {
                 .map(Tombstone::getUntil)
                 .orElse(removedAsEmpty.get(replica));
         if (removedIn == null) {
-            directories.keep(replica.directory(), replica.group(), "nothing shows that the group was empty");
+            directories.keep(
+                    replica.directory(),
+                    replica.group(),
+                    "no tombstone shows that the group was empty when it was removed");
         } else if (isEverywhere.test(removedIn)) {
             directories.delete(replica.directory());
         } else {

@@ -111,7 +111,7 @@ public final class ForgottenMoves {
                 next.main(),
                 next.prefixes(),
                 List.of());
-        // A late fence saves the writes that follow the group's fence. The survivors have none of a forgotten group's.
+        // Index 1: the survivors have no entry of a forgotten group, so its late fence saves all its writes as lost.
         for (Layout.Fence fence : forgotten.fences()) {
             if (!moves.exists(fence.group())) {
                 merged = merged.with(new Layout.Fence(fence.group(), fence.incarnation(), 1, fence.epoch()));

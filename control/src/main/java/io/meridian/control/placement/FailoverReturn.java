@@ -90,7 +90,7 @@ final class FailoverReturn {
                         Finding.Severity.WARNING,
                         "return-pending",
                         "a failover has forgotten " + (waiting.isEmpty() ? "records" : waiting)
-                                + ", which this node cannot return yet: " + problem,
+                                + ", which this node cannot add to the cluster again yet: " + problem,
                         "Keep its data directory. It keeps trying, and finishes once that problem is fixed."));
     }
 }

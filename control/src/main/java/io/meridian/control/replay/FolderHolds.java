@@ -117,8 +117,9 @@ final class FolderHolds {
         }
         LastLoads checked = loads.getOrDefault(database.id(), Map.of()).get(group);
         if (checked == null) {
-            throw new ReplayStoppedException("database " + database.name() + " has moved to group " + group
-                    + " meanwhile, or that group did not answer");
+            throw new ReplayStoppedException(
+                    "group " + group + " did not answer when the replay began, or keys of database " + database.name()
+                            + " have moved there since");
         }
         // With it, the group refuses the writes after a rotation that this node has not heard of.
         long generation = database.isManaged() ? database.tokenGeneration() : Provenance.NONE;

@@ -170,8 +170,8 @@ final class Executor {
     }
 
     /**
-     * Runs a transaction or script. From feature level 4, its writes are undone if it reaches a limit that Redis does
-     * not have. Other errors undo nothing, as in Redis.
+     * Runs a transaction or script. From feature level 4, its writes are undone if it reaches a limit on its work,
+     * memory or replies. Other errors undo nothing, as in Redis.
      */
     Reply runOrRollBack(Command.Action action, int database, int number, EntryContext at, boolean isFull) {
         if (keys.featureLevel() < FeatureLevels.LEVEL_4) {

@@ -9,13 +9,13 @@ import io.meridian.engine.ordered.HiddenKeyspace;
  * {@link #isSplit}.
  */
 public interface SegmentKeyspace extends HiddenKeyspace {
-    /** Has the store write a batch at the end of a segment. This cannot be undone. */
+    /** Has the store write a batch at the end of a segment. Only a savepoint undoes this. */
     void append(Segment before, BatchHeader header, Bytes records);
 
-    /** Meters a batch of a producer's records. This cannot be undone. */
+    /** Meters a batch of a producer's records. Only a savepoint undoes this. */
     void meterProduced(BatchHeader header);
 
-    /** Meters the topics at this size from now on. This cannot be undone. */
+    /** Meters the topics at this size from now on. Only a savepoint undoes this. */
     void meterDisk(long bytes);
 
     /** Wakes the consumers that wait for a topic. */

@@ -66,9 +66,9 @@ public final class RouterErrors {
 
     /** The error for a session whose token is from after a failover that this node has not learned of. */
     public static Reply.Failure missedFailover(String group) {
-        return FailureKind.CLUSTERDOWN.failure(
-                "this node has missed a failover of group " + group
-                        + ", or of a removed group, that the session has seen, nothing was applied: use a node that reaches the new home region");
+        return FailureKind.CLUSTERDOWN.failure("this node has missed a failover of group " + group
+                + " (or of a removed group) that the session has seen, nothing was applied: "
+                + "use a node that reaches the new home region");
     }
 
     /** Whether a reply means that no replica ran the command, so that it can be retried later. */

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,7 +129,10 @@ public final class LogRetention {
                     group,
                     index,
                     reason,
-                    floors.byName());
+                    floors.byName().entrySet().stream()
+                            .map(floor -> "entry " + floor.getValue() + " (" + floor.getKey() + ")")
+                            .sorted()
+                            .collect(Collectors.joining(", ")));
         }
         kept.remove(index);
     }

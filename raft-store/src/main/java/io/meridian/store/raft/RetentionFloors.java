@@ -40,8 +40,8 @@ public final class RetentionFloors {
     private final ReplicaFolder folder;
     private final RaftMember raft;
     private final IdentityFile file;
-    // When each region was last unreachable. Used by tick only.
-    private final Map<String, Long> awayNanos = new HashMap<>();
+    // Since when each region has been reachable. Used by tick only.
+    private final Map<String, Long> reachableSinceNanos = new HashMap<>();
     private volatile Map<String, Long> floors = UNKNOWN;
     private volatile long epoch;
     private volatile long archivedIndex;
@@ -89,7 +89,7 @@ public final class RetentionFloors {
             epoch = folder.epoch();
             floors = UNKNOWN;
             archivedIndex = 0;
-            awayNanos.clear();
+            reachableSinceNanos.clear();
         }
         long nowNanos = context.clock().nanos();
         Map<String, Long> measured = new HashMap<>();
@@ -98,9 +98,10 @@ public final class RetentionFloors {
                 .remoteByRegion(raft.configuration().desired().nodes())
                 .forEach((region, nodes) -> {
                     if (nodes.stream().noneMatch(context.transport()::isConnected)) {
-                        awayNanos.remove(region);
+                        reachableSinceNanos.remove(region);
                     }
-                    boolean isBack = nowNanos - awayNanos.computeIfAbsent(region, _ -> nowNanos) > RETURN_NANOS;
+                    boolean isBack =
+                            nowNanos - reachableSinceNanos.computeIfAbsent(region, _ -> nowNanos) > RETURN_NANOS;
                     measured.put(region, isLeading && (epoch == 0 || isBack) ? floorOf(nodes) : 0);
                 });
         if (context.options().isArchived()) {

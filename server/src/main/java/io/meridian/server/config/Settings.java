@@ -324,8 +324,9 @@ final class Settings {
             "raft.retained-log-bytes",
             SettingType.bytes("0", "1TiB"),
             "1GiB",
-            "How much log each replica may keep while another region or the backup archive lacks it. It is raised to "
-                    + "three times the larger of `raft.snapshot-log-bytes` and the group's snapshot. 0 keeps none.");
+            "How much log each replica may keep while another region or the backup archive lacks it. A replica may "
+                    + "always keep three times the larger of `raft.snapshot-log-bytes` and the group's snapshot, "
+                    + "unless this is 0, which keeps none.");
 
     static final Setting<Integer> LEVEL_MAX = withDefault(
             "raft.level-max",

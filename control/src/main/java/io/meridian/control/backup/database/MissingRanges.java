@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Learns from a backup's commands which records it lacks, and names them for the database's owner. Not thread-safe. */
-final class LostRecords implements BackupStorage.Commands {
+final class MissingRanges implements BackupStorage.Commands {
     private static final int NAMED_MAX = 10;
 
     private final Map<Long, String> topicsByNumber = new HashMap<>();

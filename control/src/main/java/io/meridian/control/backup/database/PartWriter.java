@@ -68,7 +68,7 @@ final class PartWriter {
         }
         awaitAcknowledgedWrites();
         BackupStorage.Upload upload = storage.new Upload(backup, replica.group());
-        LostRecords lost = new LostRecords();
+        MissingRanges lost = new MissingRanges();
         BackupPartRecord part;
         try {
             write(layout, upload);

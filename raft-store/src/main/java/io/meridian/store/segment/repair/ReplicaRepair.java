@@ -85,7 +85,7 @@ public final class ReplicaRepair {
     /** The voters of a replica's group: the current and the desired ones. Thread-safe. */
     public interface Voters {
         /** Whether the replica votes, or is about to. */
-        boolean includeSelf();
+        boolean includesSelf();
 
         /** Their nodes, without the replica's own. */
         Set<String> others();
@@ -149,7 +149,7 @@ public final class ReplicaRepair {
 
     /** The size of the files that it may shed. */
     long sheddableBytes() {
-        return owner.voters.includeSelf() ? 0 : folder.stats().bytes();
+        return owner.voters.includesSelf() ? 0 : folder.stats().bytes();
     }
 
     private void runRound() {

@@ -50,7 +50,7 @@ final class SegmentShedding {
     /** Deletes files until there is space: first those that the voters have deleted, then the oldest. */
     void run() throws IOException {
         // Fewer copies are worth it only if the learners can follow afterwards.
-        if (owner.voters().includeSelf()
+        if (owner.voters().includesSelf()
                 || shared.disk().bytesMissingAsLearner(node.refusedBytes()) > node.sheddableBytes()) {
             return;
         }
@@ -128,10 +128,10 @@ final class SegmentShedding {
         Location location = candidate.location;
         // Asked again: a voter also sends nothing of a segment that it has just found damaged.
         if (completeMajority(location.database(), index).contains(candidate.voter)
-                && !owner.voters().includeSelf()
+                && !owner.voters().includesSelf()
                 && folder.drop(location.database(), location.segment())) {
             LOG.info(
-                    "group {}: the disk is short of space, so this node has deleted {}, which the voters do not lack",
+                    "group {}: this node has deleted its copy of {} to free disk space; the voters have it or no longer need it",
                     owner.group(),
                     new SegmentName(location.database(), location.segment().id()).fileName());
         }
