@@ -158,7 +158,7 @@ function Backups(): ReactNode {
       {restore && <RestoreState restore={restore} backups={query.data?.backups ?? []} />}
       <Card
         title="Backups"
-        description="Copies of the keys and functions. They are deleted with the database."
+        description="Copies of the keys, functions, queue and topics. They are deleted with the database."
         isFlush
         actions={
           canChange && (

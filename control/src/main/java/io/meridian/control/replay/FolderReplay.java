@@ -147,6 +147,9 @@ final class FolderReplay {
         tally.writes++;
         if (isRecorded(one) || (wasPiped(write) && isSelected(write))) {
             tally.replayedBefore++;
+            if (replayed.hasFailed(LostFolder.counterOf(write), one.number())) {
+                tally.recordError("write " + one.number() + " (" + nameOf(write) + "), in an earlier run");
+            }
         } else if (isDue(one)) {
             tally.due++;
             countCommands(write, tally.commands);
@@ -313,7 +316,10 @@ final class FolderReplay {
                     replayed.recordSkipped(LostFolder.counterOf(done.write()), done.number());
                     tally.unapplied++;
                 } else {
-                    replayed.recordReplayed(LostFolder.counterOf(done.write()), done.number());
+                    replayed.recordReplayed(
+                            LostFolder.counterOf(done.write()),
+                            done.number(),
+                            BatchSender.errorIn(reply).isPresent());
                 }
             }
             try {

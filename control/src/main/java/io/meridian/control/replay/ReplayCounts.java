@@ -42,7 +42,7 @@ final class ReplayCounts {
     long refused;
 
     long replayed;
-    /** Replayed writes whose reply contained an error. */
+    /** Replayed writes whose reply contained an error, in this run or an earlier one. */
     long errors;
 
     /** Those of them that did not run, and that the next run tries again. */

@@ -93,7 +93,9 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         Optional<String> name = request.optional("database");
         Optional<Database> only = name.flatMap(catalog::find);
         if (name.isPresent() && only.isEmpty()) {
-            return Outcome.refused("there is no database " + name.get());
+            return Outcome.refused(
+                    "there is no database " + name.get()
+                            + ": use a name from the DATABASE column of --dry-run, which for a created database ends in its id");
         }
         Set<Hold> included = EnumSet.noneOf(Hold.class);
         for (String word : request.optional("include")
@@ -297,7 +299,8 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                 if (isDryRun && tally.due > 0) {
                     lines.add(
                             database + ": " + listOf(tally.commands) + "; first written at " + folder.firstWriteOf(id));
-                } else if (tally.errors > 0) {
+                }
+                if (tally.errors > 0) {
                     lines.add(database + ": the first error was at " + tally.firstError);
                 }
                 lines.addAll(holdsOf(tally, id, database));

@@ -17,64 +17,93 @@ import java.util.TreeMap;
  */
 public final class ReplayProgress {
     private final IdentityFile countsFile;
-    private final IdentityFile skippedFile;
     private final Map<String, Long> counts = new TreeMap<>();
-    private final Map<String, BitSet> skipped = new TreeMap<>();
-    private boolean hasSkippedChanged;
+    private final Marks skipped;
+    private final Marks failed;
+
+    /** A set of writes, and its file. */
+    private static final class Marks {
+        private final IdentityFile file;
+        private final Map<String, BitSet> byCounter = new TreeMap<>();
+        private boolean hasChanged;
+
+        Marks(IdentityFile file) throws IOException, StoreException {
+            this.file = file;
+            if (file.exists()) {
+                file.read().forEach((name, bits) -> byCounter.put(name, Refusals.decoded(bits)));
+            }
+        }
+
+        boolean has(String counter, long number) {
+            BitSet bits = byCounter.get(counter);
+            return bits != null && bits.get(Math.toIntExact(number));
+        }
+
+        void set(String counter, long number, boolean isMarked) {
+            if (has(counter, number) != isMarked) {
+                byCounter.computeIfAbsent(counter, _ -> new BitSet()).set(Math.toIntExact(number), isMarked);
+                hasChanged = true;
+            }
+        }
+
+        void save() throws IOException {
+            if (hasChanged) {
+                Map<String, String> values = new TreeMap<>();
+                byCounter.forEach((name, bits) -> values.put(name, Refusals.encoded(bits)));
+                file.write(values);
+                hasChanged = false;
+            }
+        }
+    }
 
     ReplayProgress(Path folder) throws IOException {
         this.countsFile = new IdentityFile(folder, "replayed");
-        this.skippedFile = new IdentityFile(folder, "skipped");
         try {
             if (countsFile.exists()) {
                 countsFile.read().forEach((name, count) -> counts.put(name, Long.parseLong(count)));
             }
-            if (skippedFile.exists()) {
-                skippedFile.read().forEach((name, bits) -> skipped.put(name, Refusals.decoded(bits)));
-            }
+            this.skipped = new Marks(new IdentityFile(folder, "skipped"));
+            this.failed = new Marks(new IdentityFile(folder, "failed"));
         } catch (StoreException damaged) {
             throw new IOException(damaged.getMessage(), damaged);
         }
     }
 
     public boolean isReplayed(String counter, long number) {
-        return number <= counts.getOrDefault(counter, 0L) && !skippedOf(counter).get(Math.toIntExact(number));
+        return number <= counts.getOrDefault(counter, 0L) && !skipped.has(counter, number);
+    }
+
+    /** Whether a write was replayed and got an error, so that the folder may have its only copy. */
+    public boolean hasFailed(String counter, long number) {
+        return isReplayed(counter, number) && failed.has(counter, number);
     }
 
     /** Records a write that has nothing to replay now. */
     public void recordSkipped(String counter, long number) {
         if (!isReplayed(counter, number)) {
-            mark(counter, number, true);
+            skipped.set(counter, number, true);
         }
     }
 
     /** Records a write as replayed, along with all earlier ones that were not skipped. */
     public void recordReplayed(String counter, long number) {
         counts.merge(counter, number, Math::max);
-        mark(counter, number, false);
+        skipped.set(counter, number, false);
+    }
+
+    /** The same, and records whether the write got an error. */
+    public void recordReplayed(String counter, long number, boolean hasFailed) {
+        recordReplayed(counter, number);
+        failed.set(counter, number, hasFailed);
     }
 
     /** Persists the progress. */
     public void save() throws IOException {
-        // Written first, so that no count passes a skipped write that is not recorded.
-        if (hasSkippedChanged) {
-            Map<String, String> values = new TreeMap<>();
-            skipped.forEach((name, bits) -> values.put(name, Refusals.encoded(bits)));
-            skippedFile.write(values);
-            hasSkippedChanged = false;
-        }
+        // Written first, so that no count passes a failed or skipped write that is not recorded.
+        failed.save();
+        skipped.save();
         Map<String, String> values = new TreeMap<>();
         counts.forEach((name, count) -> values.put(name, Long.toString(count)));
         countsFile.write(values);
-    }
-
-    private void mark(String counter, long number, boolean isSkipped) {
-        BitSet bits = skippedOf(counter);
-        hasSkippedChanged |= bits.get(Math.toIntExact(number)) != isSkipped;
-        bits.set(Math.toIntExact(number), isSkipped);
-    }
-
-    private BitSet skippedOf(String counter) {
-        return skipped.computeIfAbsent(counter, _ -> new BitSet());
     }
 }

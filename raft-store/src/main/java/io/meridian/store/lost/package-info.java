@@ -14,6 +14,7 @@
  * coverage                 whether the log still had all lost writes, and if not, whether the old state is exported
  * database-0-old-*         that export: keys, messages and records
  * replayed, skipped        the {@code ReplayProgress} of {@code admin replay-lost}
+ * failed                   its record of the replayed writes that got an error
  * </pre>
  */
 @NullMarked

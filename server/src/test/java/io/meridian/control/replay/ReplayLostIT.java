@@ -105,7 +105,8 @@ final class ReplayLostIT {
                         "this would replay 607 writes")
                 .doesNotContain("EVALSHA", "unknown");
         assertThat(state()).isEqualTo("[1, (nil), 1, (nil), keep, (nil), (nil), (nil)]");
-        assertThat(operator.refusal("ap-1", "replay-lost?run=0&database=none")).contains("no database none");
+        assertThat(operator.refusal("ap-1", "replay-lost?run=0&database=none"))
+                .contains("no database none", "DATABASE column");
     }
 
     @Test
@@ -132,7 +133,7 @@ final class ReplayLostIT {
         assertThat(replayInPart("")).contains("1 transactions with WATCH");
         assertThat(state()).isEqualTo(once);
 
-        assertThat(replayInPart("")).contains("replayed 0 writes");
+        assertThat(replayInPart("")).contains("replayed 0 writes; 1 failed", "the first error was at write 6 (EVAL)");
         // Simulate a crash before progress was recorded, or a replay from another node.
         Files.delete(lost.resolve("replayed"));
         assertThat(replayInPart("")).contains("the first error was at write 6 (EVAL)", "replayed 607 writes");
@@ -142,7 +143,8 @@ final class ReplayLostIT {
     @Test
     @Order(4)
     void transactionsWithWatchAreReplayedOnRequest() {
-        assertThat(replay("&watched")).contains("replayed 1 writes");
+        // Nothing is held back now, but the write that failed is still only in the folder.
+        assertThat(replayInPart("&watched")).contains("replayed 1 writes; 1 failed");
         assertThat(state()).endsWith("v, 1]");
     }
 
