@@ -7,10 +7,12 @@ import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.QueueCommands;
+import io.meridian.engine.family.topic.TopicCommands;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +75,8 @@ public final class Recovery {
             Optional<String> damage)
             implements Closeable {
         /**
-         * Resets the state for its new group, and pauses the queues in it. Sleeping databases that have one wake.
+         * Resets the state for its new group, pauses its queues, and removes the members of its consumer groups.
+         * Sleeping databases that have a queue or topics wake.
          *
          * @param group its name in the new cluster
          * @param contested by database: the groups that may be restored with a later layout of it
@@ -86,19 +89,30 @@ public final class Recovery {
                     .collect(Collectors.toSet());
             // First, because it decides which group has the queue of a database that was moving.
             state.resetForRestore();
-            List<Integer> withQueue = new ArrayList<>();
+            List<Integer> withHiddenKeys = new ArrayList<>();
             state.databases().forEach(id -> {
                 SleepingKeys stub = state.residency().stubOf(id);
                 if (state.databases().hiddenBytes(id) > 0
                         && state.databases().isMain(id)
                         && (stub == null || !sleepers.isLost(stub))) {
-                    withQueue.add(id);
+                    withHiddenKeys.add(id);
                 }
             });
             int paused = 0;
             try {
-                for (int database : withQueue) {
-                    boolean isPaused = state.changeRestored(database, QueueCommands::pauseRestored);
+                for (int database : withHiddenKeys) {
+                    // A database restore that is loading in place may have only some of the topics' rows.
+                    boolean isWhole = state.view(database, 0, 0, 0)
+                                    .restoreLocks()
+                                    .of(database)
+                                    .stage()
+                            != RestoreLock.Stage.LOADING;
+                    boolean isPaused = state.changeRestored(database, keys -> {
+                        if (isWhole) {
+                            TopicCommands.removeRestoredMembers(keys);
+                        }
+                        return QueueCommands.pauseRestored(keys);
+                    });
                     paused += isPaused && !moved.contains(database) ? 1 : 0;
                     sleepers.afterEntry(state);
                 }

@@ -9,7 +9,15 @@ import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
+import io.meridian.engine.topic.group.CoordinatorOperations.ClaimGroups;
+import io.meridian.engine.topic.group.CoordinatorOperations.GroupRecords;
+import io.meridian.engine.topic.group.CoordinatorOperations.LoadGroups;
+import io.meridian.engine.topic.group.CoordinatorOperations.WriteGroups;
+import io.meridian.engine.topic.group.GroupRecord;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,6 +112,29 @@ final class SegmentBackupsTest extends BackupFixture {
             assertRestores(RestorePoint.ofIndex(point.getKey()), point.getValue());
         }
         assertThat(folder.resolve("scratch")).isEmptyDirectory();
+    }
+
+    @Test
+    void aRestoredGroupHasNoMembersOfConsumerGroups() throws IOException {
+        GroupRecords member = new GroupRecords("g", List.of(new GroupRecord(Bytes.of("key"), Bytes.of("value"), 1)));
+
+        try (Recovery.Recovered recovered =
+                recover(RestorePoint.ofBackup(backUp(history).id()))) {
+            long fence = run(recovered, new ClaimGroups());
+            var _ = run(recovered, new WriteGroups(fence, List.of(member), List.of(), List.of(), List.of()));
+            assertThat(run(recovered, new LoadGroups(fence, "")).groups()).containsExactly(member);
+
+            var _ = recovered.prepareRestore("us/0", Map.of());
+
+            assertThat(run(recovered, new LoadGroups(fence, "")).groups())
+                    .containsExactly(new GroupRecords("g", List.of()));
+        }
+    }
+
+    private static <R> R run(Recovery.Recovered recovered, TopicOperation<R> operation) {
+        return recovered
+                .state()
+                .changeRestored(0, keys -> new TopicState(keys, TopicLimits.DEFAULT, List.of()).apply(operation));
     }
 
     @Test

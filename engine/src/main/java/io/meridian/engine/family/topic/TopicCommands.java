@@ -12,6 +12,7 @@ import io.meridian.engine.family.operation.OperationCommands;
 import io.meridian.engine.family.operation.OperationCommands.Kind;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.segment.SegmentKeyspace;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
@@ -80,6 +81,14 @@ public final class TopicCommands {
                 state.maintainBy(state.nowMillis());
             }
         }
+    }
+
+    /**
+     * Removes the members of consumer groups from the hidden keys of a restored cluster's database, for the same reason
+     * as {@link #afterRestore}.
+     */
+    public static void removeRestoredMembers(SegmentKeyspace keys) {
+        CoordinatorOperations.removeMembers(new TopicState(keys, TopicLimits.DEFAULT, TopicOperations.EXTENSIONS));
     }
 
     private static Command.Query read(Args args) {
