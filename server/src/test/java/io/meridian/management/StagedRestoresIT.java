@@ -17,6 +17,7 @@ import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
+import io.meridian.store.sleep.SleepScheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +46,12 @@ final class StagedRestoresIT {
     }
 
     private LocalCluster start(String settings) throws Exception {
+        return start(1, settings);
+    }
+
+    private LocalCluster start(int nodes, String settings) throws Exception {
         return LocalCluster.start(
-                ClusterPlan.oneRegion(1)
+                ClusterPlan.oneRegion(nodes)
                         .withGroups(2)
                         .with(ManagementClient.SETTINGS)
                         .with("backup: {folder: " + saved() + "}\n" + settings),
@@ -162,10 +167,7 @@ final class StagedRestoresIT {
             }
             String backup = database.backUp("one");
             var _ = database.run("us-1", "FLUSHALL", "SET a:old 1", "SET b:old 2");
-            Path lastChunk = database.filesIn(saved()).stream()
-                    .max(Comparator.comparingInt(
-                            file -> Integer.parseInt(file.toString().replaceAll(".*-", ""))))
-                    .orElseThrow();
+            Path lastChunk = lastChunkOf(database);
             byte[] content = Files.readAllBytes(lastChunk);
 
             try (Client client = database.client("us-1")) {
@@ -186,6 +188,77 @@ final class StagedRestoresIT {
             database.restore(backup);
             assertThat(database.run("us-1", "DBSIZE", "GET a:saved", "EXISTS b:old"))
                     .containsExactly("41", "1", "0");
+        }
+    }
+
+    private Path lastChunkOf(BackedUpDatabase database) throws IOException {
+        return database.filesIn(saved()).stream()
+                .max(Comparator.comparingInt(
+                        file -> Integer.parseInt(file.toString().replaceAll(".*-", ""))))
+                .orElseThrow();
+    }
+
+    /** Writes 40 MB, of which a node with 64 MiB holds only one copy. */
+    private static void fill(BackedUpDatabase database) {
+        for (int i = 0; i < 100; i++) {
+            assertThat(database.run("us-1", "SET k" + i + " " + "v".repeat(400_000)))
+                    .containsExactly("OK");
+        }
+    }
+
+    @Test
+    void oldContentsThatNeverSleepWaitOnDiskAndReturnIfTheRestoreFails() throws Exception {
+        try (LocalCluster cluster = start(3, "limits: {maxmemory: 64MiB}")) {
+            BackedUpDatabase database = BackedUpDatabase.create(
+                    cluster,
+                    ManagementClient.of(cluster, "us-1", "root"),
+                    "awake",
+                    ",'plan':'fixed_1gb','limits':{'sleep_after_millis':0}");
+            fill(database);
+            String backup = database.backUp("one");
+            var _ = database.run("us-1", "SET later 1");
+            Path lastChunk = lastChunkOf(database);
+            byte[] content = Files.readAllBytes(lastChunk);
+
+            try (Client client = database.client("us-1")) {
+                var _ = database.requestRestore(backup, 0).ok();
+                Await.until(
+                        "the backup is checked", () -> client.run("GET later").equals(RESTORING));
+                Files.delete(lastChunk);
+                Await.until(
+                        "the restore has failed",
+                        () -> client.run("SET later 1").equals("OK"));
+            }
+            for (String node : List.of("us-1", "us-2", "us-3")) {
+                SleepScheduler sleep = cluster.node(node).store().sleep();
+                Await.until("the old contents have slept on " + node, () -> sleep.sleeps() > 0);
+                assertThat(sleep.sleeps()).as("no client woke them").isOne();
+            }
+            assertThat(database.run("us-1", "DBSIZE", "STRLEN k99")).containsExactly("101", "400000");
+            Await.until(
+                    "the failure is recorded",
+                    () -> database.lastRestore().path("state").asText().equals("failed"));
+
+            Files.write(lastChunk, content);
+            database.restore(backup);
+            assertThat(database.run("us-1", "DBSIZE", "EXISTS later")).containsExactly("100", "0");
+        }
+    }
+
+    @Test
+    void aNeighbourSleepsToMakeRoomForTheBackup() throws Exception {
+        try (LocalCluster cluster = start("limits: {maxmemory: 64MiB}")) {
+            BackedUpDatabase database = create(cluster, "restored");
+            fill(database);
+            String backup = database.backUp("one");
+            BackedUpDatabase neighbour = create(cluster, "neighbour");
+            fill(neighbour);
+
+            database.restore(backup);
+
+            assertThat(cluster.node("us-1").store().sleep().residentBytes()).isLessThan(64 << 20);
+            assertThat(database.run("us-1", "STRLEN k99")).containsExactly("400000");
+            assertThat(neighbour.run("us-1", "STRLEN k99")).containsExactly("400000");
         }
     }
 

@@ -125,7 +125,11 @@ final class Items {
         executor.beginItem(in.at() - start);
         int database = reader.database();
         Residency residency = keys.residency();
-        residency.enter(database, residency.stubOf(database) != null && KeyNeeds.needsKeys(item, commands));
+        residency.enter(
+                database,
+                residency.stubOf(database) != null
+                        && !residency.isBeingReplaced(database)
+                        && KeyNeeds.needsKeys(item, commands));
         keys.beginItem(database);
         boolean isRestoring = keys.auxiliary().restoreLocks().isHeld(database);
         if (isRestoring) {

@@ -53,6 +53,9 @@ final class DatabaseKeys extends DueHeap.Item {
     /** Whether the keys have come from another group, and no command has used them since. */
     boolean isUnused;
 
+    /** Whether a restore has locked these keys, and will replace them unless it fails. */
+    volatile boolean isBeingReplaced;
+
     /** The size up to which the database may sleep; 0 if it may not. */
     long sleepBytesMax;
 
@@ -88,7 +91,9 @@ final class DatabaseKeys extends DueHeap.Item {
         size += moreKeys;
         bytes += moreBytes;
         all.count(moreKeys, moreBytes);
-        if (sleepBytesMax > 0) {
+        if (isStaged) {
+            all.stagedBytes += moreBytes;
+        } else if (sleepBytesMax > 0) {
             all.residency.recount(this);
         }
     }

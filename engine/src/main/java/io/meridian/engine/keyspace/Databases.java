@@ -40,6 +40,9 @@ public final class Databases {
     /** Only of the databases whose hidden keys the group serves now. */
     final Alarms alarms;
 
+    /** The heap bytes of all staged keys. */
+    long stagedBytes;
+
     final GroupTopics topics;
     final Residency residency;
     private final GroupKeys.Common common;
@@ -89,6 +92,7 @@ public final class Databases {
         DatabaseKeys database = staged.remove(id);
         if (database != null) {
             database.isStaged = false;
+            stagedBytes -= database.bytes;
             add(database);
             database.reschedule();
             reviewAlarm(id);
@@ -99,6 +103,7 @@ public final class Databases {
     void dropStaged(int id) {
         DatabaseKeys database = staged.remove(id);
         if (database != null) {
+            stagedBytes -= database.bytes;
             count(-database.size, -database.bytes);
             for (int number = 0; number < GroupKeys.TABLES; number++) {
                 detach(database, number);
@@ -238,6 +243,12 @@ public final class Databases {
         byId.forEach(include);
         staged.forEach((database, id) -> include.accept(database, DatabaseIds.stagingOf(id)));
         return new KeysSnapshot(parts, sleepers, kept);
+    }
+
+    /** Follows a change of a database's key ownership or restore lock. */
+    void onServingChanged(int id) {
+        reviewAlarm(id);
+        var _ = residency.review(id);
     }
 
     /** Lists a database's alarms, unless this is not its main group or a backup is being restored into it. */

@@ -64,7 +64,7 @@ public final class GroupKeys {
     private final Effects effects = new Effects();
     private final NumberedKeys empty;
     private final AuxiliaryState auxiliary =
-            new AuxiliaryState(memory, budget, effects, id -> databases().reviewAlarm(id));
+            new AuxiliaryState(memory, budget, effects, id -> databases().onServingChanged(id));
     private final KeyOwnerships ownerships = auxiliary.ownerships();
     private final OutboundKeys.Tracker outboundKeys = new OutboundKeys.Tracker(this);
     private final Databases databases;

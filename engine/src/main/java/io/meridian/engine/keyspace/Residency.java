@@ -6,6 +6,7 @@ import io.meridian.engine.Digest;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.topic.model.TopicSummary;
 import io.meridian.engine.value.ValueTypes;
@@ -140,7 +141,21 @@ public final class Residency {
         return sleepableBytes;
     }
 
-    /** The bytes of the largest of those databases that is in use. A larger idle one may be overlooked. */
+    /** The bytes that restores have staged. They cannot sleep. */
+    public long stagedBytes() {
+        return databases.stagedBytes;
+    }
+
+    /**
+     * Whether a restore has locked a database's keys to replace them. No command uses them, so they may sleep whatever
+     * their rule says, and leave their memory to the backup. Needs no lock.
+     */
+    public boolean isBeingReplaced(int database) {
+        DatabaseKeys keys = databases.find(database);
+        return keys != null && keys.isBeingReplaced;
+    }
+
+    /** The bytes of the largest database that may sleep and is in use. A larger idle one may be overlooked. */
     public long largestSleepableBytes() {
         return largest == null ? 0 : largest.sleepableBytes;
     }
@@ -156,7 +171,15 @@ public final class Residency {
     }
 
     void review(DatabaseKeys database) {
-        database.sleepBytesMax = group.featureLevel() >= FeatureLevels.LEVEL_3 ? host.sleepBytesMax(database.id) : 0;
+        RestoreLock lock = group.auxiliary().restoreLocks().of(database.id);
+        database.isBeingReplaced = lock.isCancellable(lock.id());
+        if (database.isBeingReplaced) {
+            database.sleepBytesMax = Long.MAX_VALUE;
+            largest = database.equals(largest) ? null : largest;
+        } else {
+            database.sleepBytesMax =
+                    group.featureLevel() >= FeatureLevels.LEVEL_3 ? host.sleepBytesMax(database.id) : 0;
+        }
         recount(database);
     }
 
@@ -165,7 +188,7 @@ public final class Residency {
         long now = bytes >= SLEEP_BYTES_MIN && bytes <= database.sleepBytesMax && database.stub == null ? bytes : 0;
         sleepableBytes += now - database.sleepableBytes;
         database.sleepableBytes = now;
-        if (now > largestSleepableBytes()) {
+        if (now > largestSleepableBytes() && !database.isBeingReplaced) {
             largest = database;
         }
     }

@@ -2,6 +2,7 @@
 package io.meridian.store.sleep;
 
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
@@ -435,6 +436,9 @@ public final class ReplicaSleep implements Residency.Host {
     public CompletableFuture<Reply.@Nullable Failure> wake(int database) {
         if (stubOf(database) == null) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (state.residency().isBeingReplaced(database)) {
+            return CompletableFuture.completedFuture(Errors.DATABASE_RESTORING);
         }
         Wake fresh = new Wake(new AtomicBoolean(), new CompletableFuture<>());
         Wake running = wakes.putIfAbsent(database, fresh);

@@ -224,11 +224,16 @@ public final class SleepScheduler {
 
     /**
      * The resident bytes that do not count against the limit, because those databases sleep when the memory is needed.
-     * The largest one in use does count, so that no database outgrows the memory that it can get.
+     * The largest one in use does count, so that no database outgrows the memory that it can get. The keys that
+     * restores have staged take its place, as they will once they are swapped in.
      */
     public long reclaimableBytes() {
         long sleepable = sum(StateMemory::sleepableBytes);
-        return sleepable == 0 || !canWrite() ? 0 : Math.max(0, sleepable - largestSleepableBytes());
+        if (sleepable == 0 || !canWrite()) {
+            return 0;
+        }
+        long counted = Math.max(0, largestSleepableBytes() - sum(StateMemory::stagedBytes));
+        return Math.max(0, sleepable - counted);
     }
 
     /**
@@ -442,7 +447,7 @@ public final class SleepScheduler {
             return false;
         }
         List<Victim> victims = leastRecentlyUsed();
-        if (bytes == 0 && !victims.isEmpty()) {
+        if (bytes == 0 && !victims.isEmpty() && largestSleepableBytes() > 0 && sum(StateMemory::stagedBytes) == 0) {
             // The database in use would wake again at once. It counts against the limit, so it cannot grow further.
             victims.removeLast();
         }

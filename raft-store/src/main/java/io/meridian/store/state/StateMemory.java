@@ -9,6 +9,7 @@ public final class StateMemory {
     private volatile long residentBytes;
     private volatile long sleepingBytes;
     private volatile long sleepingCount;
+    private volatile long stagedBytes;
     private volatile long sleepableBytes;
     private volatile long largestSleepableBytes;
 
@@ -17,6 +18,7 @@ public final class StateMemory {
         residentBytes = state.residentBytes();
         sleepingBytes = state.residency().sleepingBytes();
         sleepingCount = state.residency().sleepingCount();
+        stagedBytes = state.residency().stagedBytes();
         publishSleepable(state);
     }
 
@@ -34,6 +36,10 @@ public final class StateMemory {
     /** The resident bytes that cannot be freed by putting databases to sleep. */
     public long pinnedBytes() {
         return Math.max(0, residentBytes - sleepableBytes);
+    }
+
+    public long stagedBytes() {
+        return stagedBytes;
     }
 
     public long sleepingBytes() {

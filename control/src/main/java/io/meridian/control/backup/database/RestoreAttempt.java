@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One attempt to finish a database's pending restore, from wherever its groups are. Attempts may overlap.
  *
- * <p>It verifies the backup, locks all groups, and stages the backup beside their contents. Once all have prepared it,
+ * <p>It verifies the backup, locks all groups, and stages the backup beside their contents, which sleep if memory
+ * is short. Once all have prepared it,
  * each swaps it in. The main group decides the outcome: it is both the first to swap and the first to be cancelled, and
  * accepts only one of the two. Below feature level 4 the groups are emptied instead, and loaded in place. They are
  * then loaded from a local copy of the verified files, because nothing would be left to serve if the target failed.
@@ -69,6 +70,9 @@ final class RestoreAttempt {
     private final LeaderTasks.Tenure tenure;
     private final long id;
     private @Nullable BackupStorage spooled;
+
+    /** Whether the backup fits only once the database's contents are on disk. */
+    private boolean mustSleep;
 
     /** @param main the local replica of the layout's main group */
     RestoreAttempt(
@@ -122,6 +126,10 @@ final class RestoreAttempt {
         }
         if (!stages) {
             locks.replaceAll((group, lock) -> lock.isAt(id, Stage.LOCKED) ? flush(group) : lock);
+        }
+        if (mustSleep) {
+            // Otherwise the applier writes the file at the memory limit, and the group's other databases wait for it.
+            main.sleep().sleep(database).ifPresent(why -> LOG.debug("database #{} stays awake: {}", database, why));
         }
         Map<String, GroupLoader> loaders = new LinkedHashMap<>();
         locks.forEach((group, lock) -> {
@@ -213,17 +221,19 @@ final class RestoreAttempt {
             throw JobException.permanent(
                     "the backup needs " + bytes + " bytes of memory, and the database's limit is " + limit);
         }
-        long freed = isInPlace ? main.sleep().bytesFreedByReplacing(database, bytes) : 0;
-        if (bytes - freed > Math.max(0, main.moveSource().freeBytes())) {
-            throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes"
-                    + (isInPlace ? "" : " beside the database's contents, which stay until the backup is loaded"));
+        long free = Math.max(0, main.moveSource().freeBytes());
+        long freed = main.sleep().bytesFreedByReplacing(database, bytes);
+        if (bytes - freed > free) {
+            throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes");
         }
+        mustSleep = !isInPlace && bytes > free;
         // The keys are written twice: to the log, and to the snapshot that replaces it.
-        long diskBytes = backup.getPartsList().stream()
-                .mapToLong(part -> 2 * part.getBytes()
-                        + part.getSegmentBytes()
-                        + (isInPlace ? part.getBytes() + part.getSegmentBytes() : 0))
-                .sum();
+        long diskBytes = (mustSleep ? freed : 0)
+                + backup.getPartsList().stream()
+                        .mapToLong(part -> 2 * part.getBytes()
+                                + part.getSegmentBytes()
+                                + (isInPlace ? part.getBytes() + part.getSegmentBytes() : 0))
+                        .sum();
         if (!context.store().hasDiskSpaceFor(diskBytes)) {
             throw JobException.permanent("the nodes lack " + diskBytes + " bytes of disk space for the restore");
         }

@@ -19,6 +19,8 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.catalog.CatalogCommands;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Residency;
+import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.RedisCli;
@@ -26,6 +28,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -179,6 +182,42 @@ class StagedRestoreTest {
 
         assertThat(redis.state().residency().sleepingCount()).isZero();
         hasTheBackup();
+    }
+
+    @Test
+    void theOldKeysMaySleepWhateverTheirRuleOnlyWhileTheyAreLocked() {
+        Residency residency = redis.state().residency();
+        stageAndPrepare();
+        assertThat(residency.sleepableBytes()).isGreaterThan(10_000);
+        assertThat(residency.largestSleepableBytes()).isZero();
+
+        var _ = send(RestoreCommands.cancelLine(ID, 1));
+
+        assertThat(residency.sleepableBytes()).isZero();
+    }
+
+    @Test
+    void aRefusedWriteDoesNotWakeTheOldKeys() {
+        assertThat(SleepFile.write(redis.state(), 0, _ -> {})).isPresent();
+        redis.state().readers(new ReaderGate() {
+            @Override
+            public <T> T runShared(Supplier<T> work) {
+                return work.get();
+            }
+
+            @Override
+            public void admitWaiting() {}
+
+            @Override
+            public void wake(int database) {
+                throw new AssertionError("the database was woken");
+            }
+        });
+
+        redis.run("SET k v").failsWith(Errors.DATABASE_RESTORING);
+        redis.run("GET old").failsWith(Errors.DATABASE_RESTORING);
+
+        assertThat(redis.state().residency().sleepingCount()).isOne();
     }
 
     @Test
