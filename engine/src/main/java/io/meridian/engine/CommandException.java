@@ -23,6 +23,11 @@ public final class CommandException extends RuntimeException {
         this.reply = reply;
     }
 
+    /** See {@link Reply.Failure#limit}. */
+    public static CommandException limit(String line) {
+        return new CommandException(Reply.Failure.limit(line));
+    }
+
     public Reply.Failure reply() {
         return reply;
     }

@@ -3,7 +3,6 @@ package io.meridian.engine;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ public final class Errors {
     public static final Reply.Failure NO_SUCH_KEY = new Reply.Failure("ERR no such key");
     public static final Reply.Failure OUT_OF_RANGE = new Reply.Failure("ERR index out of range");
     public static final Reply.Failure TOO_LONG =
-            new Reply.Failure("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+            Reply.Failure.limit("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
     /** The error for a request that reuses the Idempotency-Key of a different request. */
     public static final Reply.Failure IDEMPOTENCY_KEY_REUSED =
             new Reply.Failure("ERR another request had this Idempotency-Key, and nothing was applied");
@@ -89,26 +88,23 @@ public final class Errors {
     public static final Reply.Failure READS_PARTITION =
             new Reply.Failure("ERR a partition of a topic cannot be read in a script or a transaction");
 
-    public static final Reply.Failure TOO_MANY_ITEMS = new Reply.Failure(
+    public static final Reply.Failure TOO_MANY_ITEMS = Reply.Failure.limit(
             "ERR the reply would have more than " + Reply.ITEMS_MAX + " items: ask for less at a time");
     public static final Reply.Failure TOO_MANY_BYTES =
-            new Reply.Failure("ERR the reply would take more than 64 MiB: ask for less at a time");
+            Reply.Failure.limit("ERR the reply would take more than 64 MiB: ask for less at a time");
     public static final Reply.Failure TOO_MANY_JSON_STEPS =
-            new Reply.Failure("ERR the command goes more than 10,000,000 steps through documents");
+            Reply.Failure.limit("ERR the command goes more than 10,000,000 steps through documents");
     public static final Reply.Failure TOO_MANY_JSON_BYTES =
-            new Reply.Failure("ERR the new values take more than 64 MiB together: change fewer at a time");
-
-    private static final List<Reply.Failure> LIMITS =
-            List.of(TOO_MANY_ITEMS, TOO_MANY_BYTES, TOO_MANY_JSON_STEPS, TOO_MANY_JSON_BYTES);
+            Reply.Failure.limit("ERR the new values take more than 64 MiB together: change fewer at a time");
 
     private Errors() {}
 
     /**
      * Whether a command was refused for a reason that does not stop a transaction or script in Redis once it has
-     * written: memory, the home of a key, or the size of its work or reply. Changing the answer needs a feature level.
+     * written: memory, the home of a key, or a size limit. Changing the answer needs a feature level.
      */
     public static boolean isLimit(Reply.Failure error) {
-        return error.kind() == FailureKind.OOM || error.kind() == FailureKind.CROSSREGION || LIMITS.contains(error);
+        return error.kind() == FailureKind.OOM || error.kind() == FailureKind.CROSSREGION || error.isLimit();
     }
 
     /** Whether a replica has answered {@link #ASLEEP}. */

@@ -40,7 +40,7 @@ public final class Glob {
 
     private Glob(Bytes pattern, boolean ignoresCase) {
         if (pattern.length() > BYTES_MAX) {
-            throw new CommandException("ERR pattern too long. Limit: " + BYTES_MAX + " bytes");
+            throw CommandException.limit("ERR pattern too long. Limit: " + BYTES_MAX + " bytes");
         }
         this.pattern = pattern;
         this.ignoresCase = ignoresCase;
@@ -61,7 +61,7 @@ public final class Glob {
         this.middleFrom = hasStar ? stars.nextSetBit(0) : count;
         this.middleTo = hasStar ? stars.length() - 1 : count;
         if (middleTo - middleFrom > MIDDLE_MAX) {
-            throw new CommandException(
+            throw CommandException.limit(
                     "ERR pattern too long between its first and last star. Limit: " + MIDDLE_MAX + " characters");
         }
         this.middle = middleFrom < middleTo ? new Middle(stars) : null;

@@ -2,6 +2,7 @@
 package io.meridian.engine;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command's reply as data; a frontend encodes it as RESP2, RESP3 or JSON.
@@ -63,8 +64,9 @@ public sealed interface Reply extends Response {
      * <p>It may quote binary input. Meridian distinguishes errors by their {@link #kind}.
      *
      * @param isLookAlike whether a script produced it with a code that normally describes the cluster's state
+     * @param isLimit see {@link #limit}. It is not encoded, so equality ignores it.
      */
-    record Failure(Bytes bytes, boolean isLookAlike) implements Reply {
+    record Failure(Bytes bytes, boolean isLookAlike, boolean isLimit) implements Reply {
         private static final System.Logger LOG = System.getLogger(Reply.class.getName());
 
         public Failure(String line) {
@@ -73,6 +75,15 @@ public sealed interface Reply extends Response {
 
         public Failure(Bytes line) {
             this(line, false);
+        }
+
+        public Failure(Bytes line, boolean isLookAlike) {
+            this(line, isLookAlike, false);
+        }
+
+        /** The error for a size limit that Redis lacks, or sets higher. It rolls back its transaction or script. */
+        public static Failure limit(String line) {
+            return new Failure(Bytes.of(line), false, true);
         }
 
         /** An error that a script returned. The script has run, so this error never counts as safe to retry. */
@@ -111,6 +122,23 @@ public sealed interface Reply extends Response {
         /** The line as text, with U+FFFD for invalid UTF-8. */
         public String line() {
             return bytes.toString();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Failure failure
+                    && bytes.equals(failure.bytes)
+                    && isLookAlike == failure.isLookAlike;
+        }
+
+        @Override
+        public int hashCode() {
+            return bytes.hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "Failure[bytes=" + bytes + ", isLookAlike=" + isLookAlike + "]";
         }
     }
 

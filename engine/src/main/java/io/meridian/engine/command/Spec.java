@@ -277,7 +277,7 @@ public final class Spec {
 
     private static void checkName(Args args, int at, String what, int bytesMax) {
         if (args.lengthAt(at) > bytesMax) {
-            throw new CommandException("ERR max " + what + " size exceeded. Limit: " + bytesMax + " bytes, Actual: "
+            throw CommandException.limit("ERR max " + what + " size exceeded. Limit: " + bytesMax + " bytes, Actual: "
                     + args.lengthAt(at) + " bytes");
         }
     }

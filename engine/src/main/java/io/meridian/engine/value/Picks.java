@@ -11,7 +11,7 @@ public final class Picks {
     /** The limit on picks with repetition; Redis' own limit would let one short command fill any heap. */
     public static final int REPEATED_MAX = 1 << 19;
 
-    private static final Reply.Failure TOO_MANY = new Reply.Failure("ERR value is out of range");
+    private static final Reply.Failure TOO_MANY = Reply.Failure.limit("ERR value is out of range");
 
     private Picks() {}
 

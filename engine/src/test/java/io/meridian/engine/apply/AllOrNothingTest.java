@@ -146,6 +146,23 @@ final class AllOrNothingTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ZRANDMEMBER zset -100000000",
+                "SETRANGE string 67108864 x",
+                "SORT numbers STORE sorted",
+                "SORT_RO numbers LIMIT 0 1"
+            })
+    void aSizeLimitThatRedisLacksUndoesTheWritesBeforeIt(String line) {
+        run("RPUSH numbers" + " 1".repeat(300_000));
+        String call = "redis.pcall('" + line.replace(" ", "','") + "')";
+
+        assertRefused(transferAround(List.of(line)));
+        assertThat(run("EVAL redis.call('decrby','from',100)" + call + " 0")).isInstanceOf(Reply.Failure.class);
+        assertUnchanged();
+    }
+
     @Test
     void aCommandThatExceedsItsOwnLimitRefusesItsTransaction() {
         run("JSON.SET json $ [[" + "0,".repeat(999) + "0]]");

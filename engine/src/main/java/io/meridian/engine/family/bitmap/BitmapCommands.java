@@ -61,7 +61,7 @@ public final class BitmapCommands {
     private static final Reply.Failure BAD_BIT = new Reply.Failure("ERR bit is not an integer or out of range");
     private static final Reply.Failure BAD_SEARCH_BIT = new Reply.Failure("ERR The bit argument must be 1 or 0.");
     private static final Reply.Failure TOO_MUCH_TO_COMBINE =
-            new Reply.Failure("ERR the sources of BITOP take more than 2 GiB together");
+            Reply.Failure.limit("ERR the sources of BITOP take more than 2 GiB together");
     /** A few hundred milliseconds of work; a command can name the same long string many times. */
     private static final long SOURCE_BYTES_MAX = 2L << 30;
     /** Offsets are valid up to Redis' maximum string size of 512 MB. */

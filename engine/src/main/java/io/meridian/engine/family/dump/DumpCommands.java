@@ -56,11 +56,11 @@ public final class DumpCommands {
     private static final int PART_OVERHEAD_BYTES = 32;
 
     private static final Reply.Failure TOO_LONG =
-            new Reply.Failure("ERR the payload would take more than 64 MiB: copy the value in parts");
+            Reply.Failure.limit("ERR the payload would take more than 64 MiB: copy the value in parts");
     private static final Reply.Failure TOO_LARGE =
-            new Reply.Failure("ERR what is packed in the payload takes more than 256 MiB");
+            Reply.Failure.limit("ERR what is packed in the payload takes more than 256 MiB");
     private static final Reply.Failure TOO_MANY =
-            new Reply.Failure("ERR what is packed in the payload has more than 1,048,576 elements");
+            Reply.Failure.limit("ERR what is packed in the payload has more than 1,048,576 elements");
     private static final Reply.Failure BUSY = new Reply.Failure("BUSYKEY Target key name already exists.");
     private static final Reply.Failure NEGATIVE_TTL = new Reply.Failure("ERR Invalid TTL value, must be >= 0");
     private static final Reply.Failure NEGATIVE_IDLE_TIME =

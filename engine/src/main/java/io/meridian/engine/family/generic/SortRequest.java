@@ -45,13 +45,13 @@ final class SortRequest {
     private static final Reply.Failure NOT_A_SCORE =
             new Reply.Failure("ERR One or more scores can't be converted into double");
     private static final Reply.Failure TOO_MANY =
-            new Reply.Failure("ERR more than " + SORTED_MAX + " elements are not sorted at a time");
+            Reply.Failure.limit("ERR more than " + SORTED_MAX + " elements are not sorted at a time");
     private static final Reply.Failure TOO_MANY_GETS =
-            new Reply.Failure("ERR more than " + SORTED_MAX + " keys are not looked up at a time");
+            Reply.Failure.limit("ERR more than " + SORTED_MAX + " keys are not looked up at a time");
     private static final Reply.Failure TOO_LONG_NAMES =
-            new Reply.Failure("ERR the names that BY and GET make take more than 256 MiB together");
+            Reply.Failure.limit("ERR the names that BY and GET make take more than 256 MiB together");
     private static final Reply.Failure TOO_LONG_TEXTS =
-            new Reply.Failure("ERR what BY finds takes more than 64 MiB together");
+            Reply.Failure.limit("ERR what BY finds takes more than 64 MiB together");
 
     private final Bytes key;
     private final boolean isInScript;

@@ -27,7 +27,7 @@ record Script(Bytes digest, Bytes text, Program program, ScriptFlags flags) {
     static final int DIGEST_LENGTH = 40;
 
     private static final Reply.Failure TOO_LONG =
-            new Reply.Failure("ERR the script is longer than 512 KiB: hand its data over in ARGV");
+            Reply.Failure.limit("ERR the script is longer than 512 KiB: hand its data over in ARGV");
 
     /** The approximate heap size of the script. */
     long memoryBytes() {

@@ -26,7 +26,7 @@ record SetCardinality(List<Bytes> sets, long limit) {
     private static final Reply.Failure TOO_MANY_KEYS =
             new Reply.Failure("ERR Number of keys can't be greater than number of args");
     private static final Reply.Failure NEGATIVE_LIMIT = new Reply.Failure("ERR LIMIT can't be negative");
-    private static final Reply.Failure TOO_MANY_MEMBERS = new Reply.Failure(
+    private static final Reply.Failure TOO_MANY_MEMBERS = Reply.Failure.limit(
             "ERR the sets have more than " + DEDUPLICATED_MAX + " members beside the largest: count fewer at a time");
 
     private static SetCardinality parse(Args args, boolean allowsApprox) {

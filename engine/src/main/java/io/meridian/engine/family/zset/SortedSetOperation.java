@@ -41,7 +41,7 @@ final class SortedSetOperation {
     /** An upper bound on the work units for a listpack: each member with its score costs less than two. */
     private static final int LISTPACK_WORK_UNITS_MAX = 4 * SortedSetValue.LISTPACK_MEMBERS_MAX;
 
-    private static final Reply.Failure REPEATED = new Reply.Failure(
+    private static final Reply.Failure REPEATED = Reply.Failure.limit(
             "ERR sets that are named again have more than " + REPEATED_MAX + " members: give them a weight instead");
 
     /** The set operations. */

@@ -43,7 +43,7 @@ public final class PathParser {
     /** Parses a path, which may keep slices of the text. Rejects invalid paths with RedisJSON's messages. */
     public static JsonPath parse(Bytes text) {
         if (text.length() > BYTES_MAX) {
-            throw new CommandException("ERR the path takes more than 1 MiB");
+            throw CommandException.limit("ERR the path takes more than 1 MiB");
         }
         boolean isLegacy =
                 text.isEmpty() || text.at(0) != '$' || (text.length() > 1 && text.at(1) != '.' && text.at(1) != '[');
@@ -78,7 +78,7 @@ public final class PathParser {
         }
         while (true) {
             if (steps.size() > STEPS_MAX) {
-                throw new CommandException("ERR the path has more than " + STEPS_MAX + " steps");
+                throw CommandException.limit("ERR the path has more than " + STEPS_MAX + " steps");
             }
             if (accept("..")) {
                 steps.add(new JsonPath.Descent());
@@ -287,7 +287,7 @@ public final class PathParser {
 
     private void enter() {
         if (++depth > DEPTH_MAX) {
-            throw new CommandException("ERR the path has more than " + DEPTH_MAX + " brackets inside of each other");
+            throw CommandException.limit("ERR the path has more than " + DEPTH_MAX + " brackets inside of each other");
         }
     }
 

@@ -36,7 +36,7 @@ public final class Selection {
     public static final int BYTES_PER_NAME_STEP = 16;
 
     private static final Reply.Failure TOO_NESTED =
-            new Reply.Failure("ERR the path takes more than 160 steps inside of each other");
+            Reply.Failure.limit("ERR the path takes more than 160 steps inside of each other");
 
     private static final Reply.Failure UNSUPPORTED_PATTERN = new Reply.Failure(
             "ERR the filter's regular expression is invalid, too large, or uses unsupported syntax such as Unicode properties");
