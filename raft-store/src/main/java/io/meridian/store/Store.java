@@ -137,6 +137,7 @@ public final class Store implements AutoCloseable {
         this.context = new StoreContext(
                 options,
                 commands,
+                levelFile.recorded(),
                 clock,
                 wallClocks,
                 environment.random(),

@@ -266,6 +266,20 @@ final class TopicBackupsIT {
         }
     }
 
+    /** Neither this version at level 3 nor 0.3.0 could restore it, and 0.3.0 would list it as complete. */
+    @Test
+    void belowLevel4ADatabasesBackupDoesNotLeaveOutRecords() throws Exception {
+        ClusterPlan plan = plan(ClusterPlan.oneRegion(1).with("raft: {level-max: 3}"));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            Tenant shop = new Tenants(cluster).create(NODE, "shop");
+            createTopic(clientsOf(cluster, NODE, shop));
+            var _ = produce(clientsOf(cluster, NODE, shop), "saved", 3);
+            damageFirstSegment(cluster, NODE, shop.id(), 2_000);
+
+            assertThatThrownBy(() -> backUp(cluster, shop)).hasMessageContaining("only from feature level 4");
+        }
+    }
+
     @Test
     void aDatabasesBackupLeavesOutLostRecordsAndSaysSo() throws Exception {
         ClusterPlan plan = plan(ClusterPlan.oneRegion(1));

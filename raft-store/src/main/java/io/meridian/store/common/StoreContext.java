@@ -23,6 +23,7 @@ import java.util.random.RandomGenerator;
  * <p>Replica logic takes time, randomness and scheduling from here. They come from the {@link StoreEnvironment} that
  * the store was opened with, so that a simulation can replace them.
  *
+ * @param levelAtStart the highest feature level that a group had on this node before it started
  * @param random safe for any thread
  * @param timers runs the periodic ticks and other work that may be slow, one task at a time
  * @param alarms runs short tasks that must start on time
@@ -31,6 +32,7 @@ import java.util.random.RandomGenerator;
 public record StoreContext(
         StoreOptions options,
         CommandTable commands,
+        int levelAtStart,
         NodeClock clock,
         WallClocks wallClocks,
         RandomGenerator random,

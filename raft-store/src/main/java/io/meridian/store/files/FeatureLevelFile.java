@@ -39,6 +39,11 @@ public final class FeatureLevelFile {
         return new FeatureLevelFile(file, known, recorded);
     }
 
+    /** The highest level that was recorded. */
+    public int recorded() {
+        return recorded;
+    }
+
     /** Records the level if it has increased. Not thread-safe. */
     public void record(int level) throws IOException {
         if (level > recorded) {

@@ -169,7 +169,7 @@ public final class Members {
                 .setFeatureLevel(
                         replica.isReadable()
                                 ? replica.featureLevel()
-                                : context.transport().levelsOf(self).allowed())
+                                : Math.max(replica.featureLevel(), context.levelAtStart()))
                 .setMemoryBytes(replica.memoryBytes())
                 .setSleepingBytes(replica.sleepingBytes())
                 .setMissingSegments(repair.status().missingSegments())

@@ -18,6 +18,8 @@ import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
 import io.meridian.store.Replica;
+import io.meridian.store.files.FeatureLevelFile;
+import io.meridian.store.files.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -204,11 +206,12 @@ final class FailedOverMoveIT {
     }
 
     /** Region us is down while the database moves, and takes over ap's group while region eu is down too. */
-    private static void missMoves(LocalCluster cluster, Operator operator, String... targets) throws Exception {
+    private void missMoves(LocalCluster cluster, Operator operator, String... targets) throws Exception {
         operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
         run(cluster, "ap-1", "SET before 1");
         awaitReply(cluster, "us-1", "GET before", "1");
         Await.until("level 4 applies", () -> cluster.replica("us-1", "ap").featureLevel() >= FeatureLevels.LEVEL_4);
+        Await.until("level 4 is on disk", () -> recordedLevel("us-1") >= FeatureLevels.LEVEL_4);
         cluster.stop("us-1");
         for (String target : targets) {
             operator.runUntilDone("ap-1", MOVE + target + "&run=" + target.replace('/', '-'));
@@ -217,6 +220,15 @@ final class FailedOverMoveIT {
         cluster.kill("ap-1", "eu-1");
         cluster.start("us-1");
         operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+    }
+
+    private int recordedLevel(String node) {
+        try {
+            return FeatureLevelFile.open(folder.resolve(node).resolve("store"), FeatureLevels.KNOWN)
+                    .recorded();
+        } catch (StoreException unreadable) {
+            throw new AssertionError(unreadable);
+        }
     }
 
     private boolean hasFolderOfAMove(String node) {
@@ -253,6 +265,8 @@ final class FailedOverMoveIT {
             cluster.stop("us-1");
             operator.runUntilDone("ap-1", "place-prefix?pause-ms=20000&name=default&prefix=p:&to=eu/0&run=1");
             cluster.kill("ap-1", "eu-1");
+            // What one node allows does not raise the cluster's level.
+            cluster.editConfiguration("us-1", yaml -> yaml.replace("level-max: 3, ", ""));
             cluster.start("us-1");
 
             String failOver = "fail-over?from=ap&to=us&run=2";

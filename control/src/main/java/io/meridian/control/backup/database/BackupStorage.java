@@ -213,6 +213,10 @@ final class BackupStorage implements AutoCloseable {
             }
         }
 
+        boolean lacksRecords() {
+            return part.getLostBytes() > 0;
+        }
+
         /** Reads the part back, and returns it only if it can be restored. */
         BackupPartRecord finish(Commands commands) {
             BackupPartRecord written = part.build();

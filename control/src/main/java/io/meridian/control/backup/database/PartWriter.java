@@ -3,6 +3,7 @@ package io.meridian.control.backup.database;
 
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.LeaderTasks;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.segment.Segment;
@@ -122,6 +123,12 @@ final class PartWriter {
         try (HeldSegments held = replica.source().holdSegments()) {
             // The walk has ended before the segments are sent, because it postpones snapshots.
             upload.addSegments(database, export(layout, upload), held, this::requireWanted);
+            if (upload.lacksRecords() && replica.featureLevel() < FeatureLevels.LEVEL_4) {
+                throw JobException.permanent(
+                        "no node has all records of a partition, and a backup can leave records out"
+                                + " only from feature level 4. An operator may be able to recover them,"
+                                + " see docs/runbooks.md#if-no-node-has-a-segment");
+            }
         } catch (IOException closed) {
             throw JobException.retryable("the leader of group " + replica.group() + " has stopped", closed);
         }
