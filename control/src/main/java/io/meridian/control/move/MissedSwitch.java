@@ -8,6 +8,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.EntryReader;
@@ -151,8 +152,15 @@ record MissedSwitch(
         return switch (write.replay(commands)) {
             case IGNORED -> false;
             case BARRIER -> true;
-            case REPLAYED, MANUAL -> write.commands().stream().anyMatch(queued -> hasMoved(queued.args(), released));
+            case REPLAYED, MANUAL ->
+                write.commands().stream()
+                        .anyMatch(queued -> runsScript(queued.args()) || hasMoved(queued.args(), released));
         };
+    }
+
+    /** A script may write any key of its group, not only those that it declares. */
+    private boolean runsScript(Args line) {
+        return commands.requireAgain(line).spec().has(Flag.RUNS_COMMANDS);
     }
 
     /**
