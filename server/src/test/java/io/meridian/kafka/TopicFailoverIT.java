@@ -87,7 +87,9 @@ final class TopicFailoverIT {
                 Await.until(
                         "the old leader has rejoined",
                         () -> cluster.isServing("ap-1")
-                                && operator.post("eu-1", "doctor").body().contains("set-aside"));
+                                && operator.post("eu-1", "doctor")
+                                        .body()
+                                        .contains("may await a replay, see set-aside"));
                 cluster.awaitServing();
                 assertValues(cluster, "ap-1", List.of("kept", "new-1", "new-2", "new-3"));
 

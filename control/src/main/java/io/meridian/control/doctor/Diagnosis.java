@@ -267,6 +267,9 @@ final class Diagnosis {
                                 : problems + (problems == 1 ? " problem found" : " problems found"),
                         diagnostics.reports().size(),
                         diagnostics.nodes().size());
+        if (found.stream().anyMatch(one -> one.check().equals(MachineChecks.SET_ASIDE))) {
+            summary += "; lost writes may await a replay, see " + MachineChecks.SET_ASIDE;
+        }
         Outcome.State state = problems == 0 ? Outcome.State.DONE : Outcome.State.FAILED;
         if (isJson) {
             return new Outcome(state, summary).with(table);

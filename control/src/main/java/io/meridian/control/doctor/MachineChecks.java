@@ -30,6 +30,8 @@ import java.util.stream.Stream;
 
 /** Checks a node's environment: disk, clock, memory and certificate. */
 public final class MachineChecks {
+    static final String SET_ASIDE = "set-aside";
+
     private static final long FREE_BYTES_MIN = 1L << 30;
     /** A spinning disk syncs in tens of milliseconds, and every write waits for a sync. */
     private static final long SYNC_MILLIS_MAX = 50;
@@ -122,7 +124,7 @@ public final class MachineChecks {
         if (!incomplete.isEmpty()) {
             found.add(new Finding(
                     Severity.WARNING,
-                    "set-aside",
+                    SET_ASIDE,
                     incomplete.getFirst().path()
                             + (incomplete.size() == 1 ? " is" : " and " + (incomplete.size() - 1) + " more folders are")
                             + " incomplete: a replay may not restore all writes that a failover lost",
@@ -137,7 +139,7 @@ public final class MachineChecks {
             if (hasEntries(store.resolve(name))) {
                 found.add(new Finding(
                         Severity.NOTE,
-                        "set-aside",
+                        SET_ASIDE,
                         store.resolve(name) + " may contain writes that a failover lost",
                         "Inspect them with 'admin replay-lost --dry-run', and replay them. Keep the folders: they may "
                                 + "have the last copy of writes that were not replayed"

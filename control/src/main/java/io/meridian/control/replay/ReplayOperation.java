@@ -152,7 +152,8 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         if (folders.isEmpty()) {
             return only.isPresent()
                     ? Outcome.refused(LostFolder.parentIn(store) + " has no folder " + only.get() + " with lost writes")
-                    : Outcome.done("node " + router.self() + " has no lost writes");
+                    : Outcome.done("node " + router.self() + " has no lost writes. Each node replays only its own:"
+                            + " 'admin doctor' notes set-aside for those that have some");
         }
         Optional<Integer> unknown = folders.stream()
                 .flatMap(folder -> folder.tallies().keySet().stream())

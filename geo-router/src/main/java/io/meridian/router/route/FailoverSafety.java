@@ -81,7 +81,7 @@ public final class FailoverSafety {
         return fatalLoss(topology, group.get(), holders)
                 .map(region -> "the change is in effect, but not yet safe from the loss of region " + region
                         + ", because too few replicas of group " + entry.group()
-                        + " in other regions have it: repeat the request to confirm it")
+                        + " in other regions have it: repeat the request to confirm it, once another region responds")
                 .or(() -> undecidedSwitch().flatMap(FailoverSafety::risk));
     }
 

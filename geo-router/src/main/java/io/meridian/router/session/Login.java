@@ -264,10 +264,13 @@ public final class Login implements Session.Authentication, Multi.Guard {
     /** What is logged with the next write; null if there is nothing to log, or its group could not read it. */
     @Nullable
     Provenance provenance() {
+        if (access == null) {
+            return null;
+        }
         int level = route().view().featureLevel();
         Caller logged = level >= FeatureLevels.LEVEL_4 ? caller : null;
         // A managed database's groups have level 3, even if this node is too stale to know that.
-        boolean isManaged = access != null && access.definition().isManaged();
+        boolean isManaged = access.definition().isManaged();
         long generation = isManaged || level >= FeatureLevels.LEVEL_4 ? tokenGeneration : Provenance.NONE;
         if (generation == Provenance.NONE
                 && logged == null
