@@ -277,6 +277,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     }
 
     @Override
+    public boolean hasRecords(int database) {
+        return parts.segments.hasAllOf(database);
+    }
+
+    @Override
     public long visibleIndex() {
         return progress.visibleIndex();
     }
@@ -450,10 +455,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return digest(Duration.ofMinutes(1));
     }
 
-    /**
-     * Computes the digest on this thread. Throws {@code NoDigestException} if the replica has stopped or stays busy too
-     * long.
-     */
+    /** Computes the digest on this thread. Throws {@code NoDigestException} if the replica is stopped or too busy. */
     public ReplicaDigest digest(Duration timeout) {
         // Includes Raft's internal entries; otherwise a replica restored from a snapshot would report a different
         // index.
@@ -538,10 +540,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return ticker.hasAppliedRecently() || !raft.isStarted() || !isServing() || members.mustRejoin();
     }
 
-    /**
-     * Does the periodic work that blocks on the disk, and starts Raft once the replica may participate.
-     * Single-threaded.
-     */
+    /** Does the periodic work that blocks on the disk, and starts Raft once the replica may join. Single-threaded. */
     void diskTick(long shrunkBytesMax) {
         if (raft.isStarted()) {
             ticker.diskTick(shrunkBytesMax);

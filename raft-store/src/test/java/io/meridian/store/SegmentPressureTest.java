@@ -8,7 +8,6 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.segment.BatchBuilder;
-import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
@@ -19,12 +18,8 @@ import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.SmallDisk;
 import io.meridian.store.raft.EntryGuard;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -238,32 +233,41 @@ final class SegmentPressureTest {
     }
 
     @Test
-    void aLearnerBelowItsReserveKeepsTheLastIntactCopy() throws Exception {
+    void aLearnerBelowItsReserveKeepsTheRecordsThatAFailoverWouldNeed() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 192);
                 TopicCluster cluster = withRareSnapshots(List.of("a"), List.of("c"))) {
+            writeFeed(cluster, "small", 1);
             fillLearner(cluster, disk, () -> {
-                // The voter does not know of this damage.
-                for (Segment segment : cluster.segments()) {
-                    try (FileChannel file = FileChannel.open(cluster.file("a", segment), StandardOpenOption.WRITE)) {
-                        file.write(ByteBuffer.wrap("damage".getBytes(StandardCharsets.UTF_8)), segment.length() / 2);
-                    }
-                }
+                cluster.run(new DeleteTopic(Topic.Ref.of("small")));
+                cluster.run(new Maintain());
+                eventually(
+                        "the voter has deleted the file",
+                        () -> cluster.folder("a").names().size() == 2);
                 return null;
             });
 
+            eventually(
+                    "a file is shed", () -> !cluster.folder("c").lastMissing().isEmpty());
+
+            assertThat(cluster.folder("c").names())
+                    .containsExactlyInAnyOrderElementsOf(cluster.folder("a").names());
+        }
+    }
+
+    @Test
+    void aLearnerThatHasSkippedRecordsDoesNotConfirmTheirDatabase() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("c"))) {
+            Replica learner = cluster.nodes.replica("c");
+            Path blocker = block(cluster, "c");
+            eventually("it lacks nothing", () -> learner.hasRecords(0));
+
+            writeFeed(cluster, "changes", 1);
             cluster.awaitCaughtUp();
 
-            assertThat(cluster.folder("c").names()).hasSize(1);
-            for (Segment segment : cluster.segments()) {
-                for (long offset = 0; offset < segment.endOffset(); offset++) {
-                    assertThat(TopicCluster.fetch(cluster.store("c"), segment, offset))
-                            .isNotEmpty();
-                }
-            }
-            disk.free();
-            eventually(
-                    "the file is fetched again",
-                    () -> cluster.folder("c").names().size() == 2);
+            assertThat(learner.hasRecords(0)).isFalse();
+            eventually("other databases are not affected", () -> learner.hasRecords(1));
+            Files.delete(blocker);
+            eventually("it has fetched the records", () -> learner.hasRecords(0));
         }
     }
 

@@ -83,6 +83,11 @@ public interface Replica extends GroupView {
         return index <= appliedIndex();
     }
 
+    /** Whether it has all records of a database's topics; a replica skips those that it has no space for. */
+    default boolean hasRecords(int database) {
+        return true;
+    }
+
     /**
      * Runs a query on the calling thread, under the group's shared lock.
      *

@@ -228,7 +228,8 @@ public final class ReadConsistency implements Session.ConsistencyControl {
             return RouterErrors.missedFailover(missed.name());
         }
         List<ReplicationWait> groups = routing.layout().routes().stream()
-                .map(route -> new ReplicationWait(context, loop, peers, route, minIndexes, durability))
+                .map(route -> new ReplicationWait(
+                        context, loop, peers, route, clientState.databaseId(), minIndexes, durability))
                 .toList();
         // replication.c, waitCommand: with a count of 0, or inside a transaction, return the known count without
         // waiting.

@@ -13,6 +13,7 @@ import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Peers;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,7 @@ final class ReplicationWait implements SessionWaits.Wait {
     private final Loop loop;
     private final Peers peers;
     private final GroupRoute route;
+    private final int database;
     private final long incarnation;
     private final long epoch;
     private final long minIndex;
@@ -42,7 +44,7 @@ final class ReplicationWait implements SessionWaits.Wait {
     /** How durably a node must hold the writes. */
     enum Durability {
         MEMORY,
-        /** Applied, and also synced to its disk. */
+        /** Applied, and also synced to its disk, with all records of the database's topics. */
         DISK
     }
 
@@ -52,12 +54,14 @@ final class ReplicationWait implements SessionWaits.Wait {
             Loop loop,
             Peers peers,
             GroupRoute route,
+            int database,
             MinIndexes minIndexes,
             Durability durability) {
         this.context = context;
         this.loop = loop;
         this.peers = peers;
         this.route = route;
+        this.database = database;
         this.incarnation = minIndexes.incarnation(route);
         this.epoch = route.epoch();
         this.hasWritesAtHome = hasWritesAtHome(context.topology(), route);
@@ -88,7 +92,9 @@ final class ReplicationWait implements SessionWaits.Wait {
         Replica own = route.localReplica();
         return own != null
                 && hasSameLog(own)
-                && (durability == Durability.DISK ? own.isOnDisk(minIndex) : minIndex <= own.appliedIndex());
+                && (durability == Durability.DISK
+                        ? own.isOnDisk(minIndex) && own.hasRecords(database)
+                        : minIndex <= own.appliedIndex());
     }
 
     /** Whether the minimum index refers to the same entry in this node's replica. */
@@ -150,8 +156,14 @@ final class ReplicationWait implements SessionWaits.Wait {
         }
         Runnable arrived = () -> loop.run(() -> confirmed(learner, wanted));
         Runnable unknown = () -> loop.schedule(() -> ask(learner, wanted), RETRY_MILLIS);
-        Peers.AwaitedEntry entry =
-                new Peers.AwaitedEntry(route.name(), incarnation, epoch, minIndex, durability == Durability.DISK);
+        boolean isOnDisk = durability == Durability.DISK;
+        Peers.AwaitedEntry entry = new Peers.AwaitedEntry(
+                route.name(),
+                incarnation,
+                epoch,
+                minIndex,
+                isOnDisk,
+                isOnDisk ? OptionalInt.of(database) : OptionalInt.empty());
         peers.whenApplied(learner.id().name(), entry, arrived, unknown);
     }
 

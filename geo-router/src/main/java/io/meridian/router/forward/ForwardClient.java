@@ -92,13 +92,14 @@ public final class ForwardClient implements Peers, AutoCloseable {
 
     @Override
     public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
-        ForwardRequest.Builder request = ForwardRequest.newBuilder()
-                .setApplied(AppliedRequest.newBuilder()
-                        .setGroup(entry.group())
-                        .setIndex(entry.index())
-                        .setIncarnation(entry.incarnation())
-                        .setEpoch(entry.epoch())
-                        .setOnDisk(entry.isOnDisk()));
+        AppliedRequest.Builder applied = AppliedRequest.newBuilder()
+                .setGroup(entry.group())
+                .setIndex(entry.index())
+                .setIncarnation(entry.incarnation())
+                .setEpoch(entry.epoch())
+                .setOnDisk(entry.isOnDisk());
+        entry.recordsOf().ifPresent(applied::setRecordsOf);
+        ForwardRequest.Builder request = ForwardRequest.newBuilder().setApplied(applied);
         var _ = link(node).send(request, new ForwardLink.AppliedCall(arrived, unknown));
     }
 

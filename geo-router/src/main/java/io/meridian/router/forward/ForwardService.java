@@ -427,6 +427,8 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                     fail(id, Outcome.NOT_APPLIED, "index " + index + " is not applied here yet", leaderOf(replica));
                 } else if (request.getOnDisk() && !replica.isOnDisk(index)) {
                     fail(id, Outcome.NOT_APPLIED, "index " + index + " is not on the disk here yet", "");
+                } else if (request.hasRecordsOf() && !replica.hasRecords(request.getRecordsOf())) {
+                    fail(id, Outcome.NOT_APPLIED, "some records of the database are missing here", "");
                 } else if (request.hasEpoch() && replica.epoch() != request.getEpoch()) {
                     fail(id, Outcome.NOT_APPLIED, "index " + index + " is of another epoch", "");
                 } else if (replica.hasIncarnation(request.getIncarnation())) {

@@ -14,6 +14,7 @@ import io.meridian.proto.NodeRequest;
 import io.meridian.router.local.BlockedClients;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +79,14 @@ public interface Peers {
      *     the entry
      * @param epoch the index's epoch; a replica in another epoch may have a different entry at that index
      * @param isOnDisk whether the entry must also be synced to that node's disk
+     * @param recordsOf the database for which {@link Replica#hasRecords} must hold too, if any
      */
-    record AwaitedEntry(String group, long incarnation, long epoch, long index, boolean isOnDisk) {}
+    record AwaitedEntry(
+            String group, long incarnation, long epoch, long index, boolean isOnDisk, OptionalInt recordsOf) {
+        public AwaitedEntry(String group, long incarnation, long epoch, long index, boolean isOnDisk) {
+            this(group, incarnation, epoch, index, isOnDisk, OptionalInt.empty());
+        }
+    }
 
     /**
      * A blocked client of this node.

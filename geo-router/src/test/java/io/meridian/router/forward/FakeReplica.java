@@ -98,6 +98,12 @@ final class FakeReplica implements Replica {
         isSynced = is;
     }
 
+    /** It lacks records of database 7 alone. */
+    @Override
+    public boolean hasRecords(int database) {
+        return database != 7;
+    }
+
     @Override
     public boolean isOnDisk(long index) {
         return isSynced && index <= appliedIndex();

@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -220,6 +221,10 @@ final class ForwardPair implements AutoCloseable {
     /** Whether the other node says that it has the index on its disk. */
     CompletableFuture<Boolean> whenOnDisk(long index) {
         return ask(new Peers.AwaitedEntry(GROUP, 0, replica.epoch(), index, true));
+    }
+
+    CompletableFuture<Boolean> whenOnDiskWithRecordsOf(int database) {
+        return ask(new Peers.AwaitedEntry(GROUP, 0, replica.epoch(), 0, true, OptionalInt.of(database)));
     }
 
     /** Stops the other node. */

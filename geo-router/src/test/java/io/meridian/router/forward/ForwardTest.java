@@ -299,6 +299,8 @@ class ForwardTest {
 
             pair.replica.synced(true);
             assertThat(pair.whenOnDisk(0).get()).isTrue();
+            assertThat(pair.whenOnDiskWithRecordsOf(0).get()).isTrue();
+            assertThat(pair.whenOnDiskWithRecordsOf(7).get()).isFalse();
         }
     }
 

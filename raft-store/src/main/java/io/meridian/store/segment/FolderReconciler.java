@@ -43,7 +43,7 @@ final class FolderReconciler {
     private int holds;
 
     /** What a comparison depends on. */
-    private record Version(long state, long files, boolean isCaughtUp) {}
+    private record Version(long state, long files, long skips, boolean isCaughtUp) {}
 
     /** When a file was first found to be unused. */
     private record Unused(long index, long nanos) {}
@@ -58,7 +58,7 @@ final class FolderReconciler {
     }
 
     private Version version() {
-        return new Version(owner.version(), files.version(), owner.isCaughtUp());
+        return new Version(owner.version(), files.version(), writer.skips(), owner.isCaughtUp());
     }
 
     /** Whether a comparison is due, or files wait for their deletion. Never blocks. */
@@ -77,6 +77,14 @@ final class FolderReconciler {
     List<MissingSegment> lastMissing() {
         Comparison known = latest;
         return known == null ? List.of() : known.missing;
+    }
+
+    /** See {@link SegmentFolder#hasAllOf}. */
+    boolean hasAllOf(int database) {
+        Comparison known = latest;
+        return known != null
+                && known.version.skips == writer.skips()
+                && known.missing.stream().noneMatch(missing -> missing.name().database() == database);
     }
 
     /** See {@link SegmentFolder#missing}. */

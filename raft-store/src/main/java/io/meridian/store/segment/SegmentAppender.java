@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,7 @@ public final class SegmentAppender {
     /** Odd from the start of an entry until its batches are written. */
     private volatile long phase;
 
+    private final AtomicLong skips = new AtomicLong();
     private volatile boolean isUsed;
     private volatile boolean isShortOfSpace;
     private volatile @Nullable IOException retriedFailure;
@@ -171,7 +173,13 @@ public final class SegmentAppender {
         return Bytes.of(found).equals(last.header().bytes());
     }
 
+    /** How often batches were skipped. */
+    long skips() {
+        return skips.get();
+    }
+
     private void skip(SegmentFile file, String reason) {
+        skips.incrementAndGet();
         files.changed();
         if (clock.nanos() - loggedNanos >= LOG_NANOS) {
             loggedNanos = clock.nanos();

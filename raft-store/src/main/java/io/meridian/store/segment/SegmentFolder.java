@@ -175,6 +175,11 @@ public final class SegmentFolder implements SegmentSource {
         return reconciler.lastMissing();
     }
 
+    /** Whether {@link #lastMissing} has no segment of a database, and nothing was skipped since. Never blocks. */
+    public boolean hasAllOf(int database) {
+        return reconciler.hasAllOf(database);
+    }
+
     /** Whether the state certainly names no segment. Never blocks. */
     public boolean isKnownEmpty() {
         return reconciler.isCurrent() && lastMissing().isEmpty() && files.all().isEmpty();

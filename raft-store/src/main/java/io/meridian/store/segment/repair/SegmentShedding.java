@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
  * the deletion that frees it. The segments are missing afterwards, like skipped ones. Not thread-safe.
  *
  * <p>A file goes only if a majority of the voters has applied what the learner has, and lacks no segment of the
- * database. Each of them then has the segment, or has deleted it by a later entry. One of them first reads its copy,
- * which may have damage that nobody has noticed.
+ * database, and one of them has deleted it by a later entry. Any other file may be needed after a failover.
  */
 final class SegmentShedding {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentShedding.class);
@@ -47,7 +46,7 @@ final class SegmentShedding {
         return shared.disk().bytesMissingAsLearner(node.refusedBytes()) > 0;
     }
 
-    /** Deletes files until there is space: first those that the voters have deleted, then the oldest. */
+    /** Deletes files that the voters have deleted, until there is space. */
     void run() throws IOException {
         // Fewer copies are worth it only if the learners can follow afterwards.
         if (owner.voters().includesSelf()
@@ -59,22 +58,11 @@ final class SegmentShedding {
             return;
         }
         long wantedBytes = node.refusedBytes() + shared.disk().learnerMarginBytes();
-        List<Candidate> inUse = new ArrayList<>();
         for (Candidate candidate : candidatesIn(listing)) {
             if (shared.disk().hasSpaceToReceive(wantedBytes, false)) {
                 return;
             }
-            if (shared.peers().readFrom(candidate.voter, candidate.location, 0, 1) > 0) {
-                inUse.add(candidate);
-            } else {
-                drop(candidate, listing.index());
-            }
-        }
-        for (Candidate candidate : inUse) {
-            if (shared.disk().hasSpaceToReceive(wantedBytes, false)) {
-                return;
-            }
-            if (isReadable(candidate)) {
+            if (shared.peers().readFrom(candidate.voter, candidate.location, 0, 1) == 0) {
                 drop(candidate, listing.index());
             }
         }
@@ -111,19 +99,6 @@ final class SegmentShedding {
         return owner.voters().isMajority(complete) ? complete : Set.of();
     }
 
-    /** The voter checks each batch that it sends. */
-    private boolean isReadable(Candidate candidate) throws IOException {
-        for (long at = 0; at < candidate.location.segment().length(); ) {
-            int bytes = shared.peers().readFrom(candidate.voter, candidate.location, at, LocalCopies.CHUNK_BYTES_MAX);
-            if (bytes == 0) {
-                return false;
-            }
-            shared.throttle().pass(bytes);
-            at += bytes;
-        }
-        return true;
-    }
-
     private void drop(Candidate candidate, long index) throws IOException {
         Location location = candidate.location;
         // Asked again: a voter also sends nothing of a segment that it has just found damaged.
@@ -131,7 +106,7 @@ final class SegmentShedding {
                 && !owner.voters().includesSelf()
                 && folder.drop(location.database(), location.segment())) {
             LOG.info(
-                    "group {}: this node has deleted its copy of {} to free disk space; the voters have it or no longer need it",
+                    "group {}: this node has deleted its copy of {} to free disk space; the voters have deleted theirs",
                     owner.group(),
                     new SegmentName(location.database(), location.segment().id()).fileName());
         }
