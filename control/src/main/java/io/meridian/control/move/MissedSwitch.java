@@ -238,17 +238,25 @@ record MissedSwitch(
         return false;
     }
 
-    /** Returns whether the log still had all of the writes. */
+    /**
+     * Returns whether all of the writes were saved. The log may lack some, and a script that declares no moved key may
+     * have written one, but cannot be replayed without repeating its other writes.
+     */
     private boolean saveWrites(
             Replica replica, Partition partition, KeyOwnership ownership, long after, Fenced fenced, Path folder)
             throws IOException {
         boolean isComplete = true;
-        try (LostWriter lost = new LostWriter(
-                folder,
-                commands,
-                write -> write.database() == partition.database()
-                        && !fenced.hasRefused(write)
-                        && write.commands().stream().anyMatch(queued -> hasMoved(queued.args(), ownership)))) {
+        boolean[] hasOtherScript = {false};
+        Predicate<LostWrite> isLost = write -> {
+            if (write.database() != partition.database() || fenced.hasRefused(write)) {
+                return false;
+            }
+            boolean hasMovedKey = write.commands().stream().anyMatch(queued -> hasMoved(queued.args(), ownership));
+            hasOtherScript[0] |=
+                    !hasMovedKey && write.commands().stream().anyMatch(queued -> runsScript(queued.args()));
+            return hasMovedKey;
+        };
+        try (LostWriter lost = new LostWriter(folder, commands, isLost)) {
             for (long index = Math.max(1, after - EARLIER_ENTRIES); index <= fenced.index(); index++) {
                 Optional<LogRecord> record = replica.source().entry(index);
                 if (record.isPresent()) {
@@ -269,7 +277,7 @@ record MissedSwitch(
                         writes);
             }
         }
-        return isComplete;
+        return isComplete && !hasOtherScript[0];
     }
 
     /** Lets the node find the writes that the group refused, which must not be replayed. */
@@ -319,7 +327,7 @@ record MissedSwitch(
                     "the old state of group " + partition.group() + " was not saved: " + interrupted.getMessage());
         }
         LOG.warn(
-                "group {} may have accepted writes to keys that had moved away, and its log lacks some of them. {} is "
+                "group {} may have accepted writes to keys that had moved away, and not all of them can be replayed. {} is "
                         + "incomplete, and has the keys, messages and records as the group last had them",
                 partition.group(),
                 folder);

@@ -211,7 +211,7 @@ final class FailedOverMoveIT {
         run(cluster, "ap-1", "SET before 1");
         awaitReply(cluster, "us-1", "GET before", "1");
         Await.until("level 4 applies", () -> cluster.replica("us-1", "ap").featureLevel() >= FeatureLevels.LEVEL_4);
-        Await.until("level 4 is on disk", () -> recordedLevel("us-1") >= FeatureLevels.LEVEL_4);
+        Await.until("level 4 is on disk", () -> recordedLevel(folder.resolve("us-1")) >= FeatureLevels.LEVEL_4);
         cluster.stop("us-1");
         for (String target : targets) {
             operator.runUntilDone("ap-1", MOVE + target + "&run=" + target.replace('/', '-'));
@@ -222,9 +222,9 @@ final class FailedOverMoveIT {
         operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
     }
 
-    private int recordedLevel(String node) {
+    static int recordedLevel(Path node) {
         try {
-            return FeatureLevelFile.open(folder.resolve(node).resolve("store"), FeatureLevels.KNOWN)
+            return FeatureLevelFile.open(node.resolve("store"), FeatureLevels.KNOWN)
                     .recorded();
         } catch (StoreException unreadable) {
             throw new AssertionError(unreadable);

@@ -9,6 +9,10 @@ import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
+import io.meridian.store.lost.LostFolder;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -28,18 +32,7 @@ final class MissedPrefixMoveIT {
     void aScriptThatWritesAnUndeclaredKeyOutranksTheMove() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
                 Operator operator = new Operator(cluster)) {
-            operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
-            awaitReply(cluster, "ap-1", "SET before 1", "OK");
-            awaitReply(cluster, "us-1", "GET before", "1");
-            Await.until("level 4 applies", () -> cluster.replica("us-1", "ap").featureLevel() >= FeatureLevels.LEVEL_4);
-            cluster.stop("us-1");
-            operator.runUntilDone("ap-1", "place-prefix?pause-ms=20000&name=default&prefix=p:&to=eu/0&run=1");
-            cluster.kill("ap-1", "eu-1");
-            cluster.start("us-1");
-            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
-            awaitReply(cluster, "us-1", "EVAL return(redis.call(ARGV[1],ARGV[2],1)) 0 SET p:survivor", "OK");
-
-            cluster.start("eu-1");
+            runScriptAfterMissedMove(cluster, operator, FeatureLevels.LEVEL_4);
 
             Serving survivor = cluster.node("us-1");
             Database database =
@@ -50,6 +43,51 @@ final class MissedPrefixMoveIT {
             awaitReply(cluster, "us-1", "GET p:survivor", "1");
             awaitReply(cluster, "eu-1", "GET p:survivor", "1");
         }
+    }
+
+    /** The move stands, and a replay would repeat what the script has written to the keys that stayed. */
+    @Test
+    void belowLevel4TheKeysThatSuchAScriptMayHaveWrittenAreExported() throws Exception {
+        ClusterPlan plan =
+                new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "").with("raft: {level-max: 3, election: 700ms}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            runScriptAfterMissedMove(cluster, operator, FeatureLevels.LEVEL_3);
+
+            Await.until("the old keys are exported", this::hasExportedTheKey);
+        }
+    }
+
+    private boolean hasExportedTheKey() {
+        try {
+            for (LostFolder lost : LostFolder.incompleteIn(folder.resolve("us-1/store"))) {
+                if (Files.readString(
+                                lost.path().resolve("database-0" + LostFolder.OLD_KEYS_SUFFIX),
+                                StandardCharsets.ISO_8859_1)
+                        .contains("p:survivor")) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private void runScriptAfterMissedMove(LocalCluster cluster, Operator operator, int level) throws Exception {
+        operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
+        awaitReply(cluster, "ap-1", "SET before 1", "OK");
+        awaitReply(cluster, "us-1", "GET before", "1");
+        Await.until("the level applies", () -> cluster.replica("us-1", "ap").featureLevel() >= level);
+        Await.until("the level is on disk", () -> FailedOverMoveIT.recordedLevel(folder.resolve("us-1")) >= level);
+        cluster.stop("us-1");
+        operator.runUntilDone("ap-1", "place-prefix?pause-ms=20000&name=default&prefix=p:&to=eu/0&run=1");
+        cluster.kill("ap-1", "eu-1");
+        cluster.start("us-1");
+        operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+        awaitReply(cluster, "us-1", "EVAL return(redis.call(ARGV[1],ARGV[2],1)) 0 SET p:survivor", "OK");
+
+        cluster.start("eu-1");
     }
 
     private static void awaitReply(LocalCluster cluster, String node, String line, String reply) {
