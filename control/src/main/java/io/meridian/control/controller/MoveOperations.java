@@ -7,6 +7,7 @@ import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
@@ -58,6 +59,17 @@ public final class MoveOperations {
         operations.add("cancel-move", Operation.Role.ADMIN, this::cancel);
     }
 
+    /** Until a restored group knows that it owns the keys, it is not even certain that they need no move. */
+    private void requireUncontested(Database database, String group) throws RefusedException {
+        if (store.replica(group)
+                .map(replica -> replica.ownerships().get(database.id()))
+                .filter(KeyOwnership::isContested)
+                .isPresent()) {
+            throw new RefusedException(
+                    "group " + group + " was restored, and another group may have a later copy: see 'admin doctor'");
+        }
+    }
+
     private Outcome placePrefix(Operation.Request request) {
         String prefix = request.required("prefix");
         if (prefix.isEmpty() || Bytes.of(prefix).length() > PREFIX_BYTES_MAX) {
@@ -94,6 +106,7 @@ public final class MoveOperations {
             replicaReports.requireNoRestoredGroupWith(database.id());
             Layout from = layouts.newestRouted(database, now);
             String source = from.groupOf(Bytes.of(prefix));
+            requireUncontested(database, source);
             String target = targetOf(to, database, source, from, replicaReports);
             if (!target.equals(source)) {
                 Layout next = from.moved(Bytes.of(prefix), target);

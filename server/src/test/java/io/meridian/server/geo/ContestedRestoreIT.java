@@ -120,6 +120,8 @@ final class ContestedRestoreIT {
                     .contains("keys-unserved", "eu/0", "recover-keys default --dry-run");
             assertThat(operator.refusal("us-1", "move-database?name=default&to=us/1&run=early"))
                     .isNotEmpty();
+            assertThat(operator.refusal("us-1", "move-database?name=default&to=us/0&run=same"))
+                    .contains("may have a later copy");
 
             cluster.start("eu-1");
             // A move that starts before the node has learned of eu/0's layout is aborted, so each request is a new run.
