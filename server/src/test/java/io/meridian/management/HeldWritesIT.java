@@ -9,6 +9,8 @@ import io.meridian.control.operation.Outcome;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.replay.ReplayOperation;
 import io.meridian.control.replay.SurvivingHistory;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.family.script.ScriptCommands;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.server.node.Serving;
 import io.meridian.server.testing.Await;
@@ -42,6 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class HeldWritesIT {
     private static final String PASSWORD = "p".repeat(40);
     private static final List<String> USERS = List.of("deleted", "reset", "limited", "kept");
+    private static final String PUSH_A = "return redis.call('rpush', 'l', 'a')";
+    private static final String PUSH_B = "return redis.call('rpush', 'l', 'b')";
 
     private LocalCluster cluster;
     private Operator operator;
@@ -62,6 +66,7 @@ final class HeldWritesIT {
     private BackedUpDatabase imported;
     private BackedUpDatabase ordered;
     private BackedUpDatabase overtaken;
+    private BackedUpDatabase unloaded;
 
     @BeforeAll
     void loseWrites(@TempDir Path folder) throws Exception {
@@ -82,6 +87,8 @@ final class HeldWritesIT {
             one.run("us-1", "INCR n");
         }
         ordered.run("us-1", "RPUSH l a", "RPUSH l b", "RPUSH l c", "RPUSH l d");
+        assertThat(unloaded.run("us-1", callOf(PUSH_A), callOf(PUSH_B), "RPUSH l c"))
+                .containsExactly("1", "2", "3");
         flushed.run("us-1", "SET before 1", "MULTI", "FLUSHDB", "SET inside 1", "EXEC", "SWAPDB 0 1", "SET after 1");
         flushed.run("us-1", "SCRIPT FLUSH");
         scripted.run("us-1", "EVAL \"redis.call('incr', 'n') redis.call('flushall')\" 0");
@@ -123,6 +130,8 @@ final class HeldWritesIT {
         imported = create("imported");
         ordered = create("ordered");
         overtaken = create("overtaken");
+        unloaded = create("unloaded");
+        unloaded.run("us-1", loadOf(PUSH_A), loadOf(PUSH_B));
         rotated = create("rotated");
         flushed = create("flushed");
         scripted = create("scripted");
@@ -300,6 +309,28 @@ final class HeldWritesIT {
 
         done(ordered, "&include=interrupted");
         assertThat(ordered.run("za-1", "LRANGE l 0 -1")).containsExactly("[a, b, c, d]");
+    }
+
+    @Test
+    void laterWritesWaitForOneWhoseScriptIsMissing() {
+        unloaded.run("za-1", "SCRIPT FLUSH", loadOf(PUSH_B));
+        for (int run = 0; run < 2; run++) {
+            assertThat(incomplete(unloaded, ""))
+                    .contains("NOSCRIPT", "replayed 0 writes", "2 writes need --include after-pending");
+        }
+        assertThat(unloaded.run("za-1", "EXISTS l")).containsExactly("0");
+
+        unloaded.run("za-1", loadOf(PUSH_A));
+        assertThat(done(unloaded, "")).contains("replayed 3 writes");
+        assertThat(unloaded.run("za-1", "LRANGE l 0 -1")).containsExactly("[a, b, c]");
+    }
+
+    private static String loadOf(String script) {
+        return "SCRIPT LOAD \"" + script + "\"";
+    }
+
+    private static String callOf(String script) {
+        return "EVALSHA " + ScriptCommands.digestOf(Bytes.of(script)) + " 0";
     }
 
     @Test

@@ -154,21 +154,25 @@ final class FolderReplay {
             tally.due++;
             countCommands(write, tally.commands);
         } else if (isManual(write) || isSelected(write)) {
-            replayed.recordSkipped(LostFolder.counterOf(write), one.number());
-            tally.held++;
-            countCommands(write, isManual(write) ? tally.manualCommands : tally.heldCommands);
-            if (!isManual(write)) {
-                Set<Hold> reasons = holdsOf(one);
-                reasons.forEach(hold -> tally.holds.merge(hold, 1L, Long::sum));
-                if (reasons.contains(Hold.INTERRUPTED)) {
-                    firstPending.putIfAbsent(write.database(), one.position());
-                }
+            Set<Hold> reasons = isManual(write) ? Set.of() : holdsOf(one);
+            holdBack(one, reasons);
+            if (reasons.contains(Hold.INTERRUPTED)) {
+                firstPending.putIfAbsent(write.database(), one.position());
             }
         } else if (write.isSigned()) {
             tally.signed++;
         } else {
             tally.skipped++;
         }
+    }
+
+    /** @param reasons empty for a write that is never replayed */
+    private void holdBack(Numbered one, Set<Hold> reasons) {
+        ReplayCounts tally = tallyOf(one.write());
+        replayed.recordSkipped(LostFolder.counterOf(one.write()), one.number());
+        tally.held++;
+        countCommands(one.write(), reasons.isEmpty() ? tally.manualCommands : tally.heldCommands);
+        reasons.forEach(hold -> tally.holds.merge(hold, 1L, Long::sum));
     }
 
     private void countCommands(LostWrite write, Map<String, Long> counts) {
@@ -231,9 +235,10 @@ final class FolderReplay {
     /**
      * Replays the pending writes.
      *
+     * @param blocked the databases of which a write has stayed pending in this run, in any folder; this method adds to it
      * @param progress called after each batch
      */
-    void run(BatchSender sender, Runnable progress) throws IOException, ReplayStoppedException {
+    void run(BatchSender sender, Set<Integer> blocked, Runnable progress) throws IOException, ReplayStoppedException {
         Numbering numbering = new Numbering();
         folder.read(commands, (write, _) -> {
             Numbered one = numbering.next(write);
@@ -241,14 +246,14 @@ final class FolderReplay {
                 Pending own = pending.computeIfAbsent(write.database(), _ -> new Pending());
                 if (own.writes.size() >= BATCH_WRITES_MAX
                         || own.bytes + write.item().length() > CommandBatch.BYTES_MAX / 2) {
-                    flush(own, sender, progress);
+                    flush(own, sender, blocked, progress);
                 }
                 own.writes.add(one);
                 own.bytes += write.item().length();
             }
         });
         for (Pending own : pending.values()) {
-            flush(own, sender, progress);
+            flush(own, sender, blocked, progress);
         }
         if (selection.isAfterPipe()) {
             Numbering again = new Numbering();
@@ -262,18 +267,36 @@ final class FolderReplay {
         }
     }
 
-    /** Marks the pending writes as in flight while it sends them, so that the mark outlasts a crash. */
-    private void flush(Pending own, BatchSender sender, Runnable progress) throws ReplayStoppedException {
-        if (own.writes.isEmpty()) {
-            return;
+    /** Sends the pending writes, and holds back those that would overtake one that did not run. */
+    private void flush(Pending own, BatchSender sender, Set<Integer> blocked, Runnable progress)
+            throws ReplayStoppedException {
+        if (maySend(own, blocked)) {
+            sendMarked(own, sender, blocked, progress);
         }
+        for (Numbered one : own.writes) {
+            tallyOf(one.write()).due--;
+            holdBack(one, Set.of(Hold.AFTER_PENDING));
+        }
+        own.writes.clear();
+        own.bytes = 0;
+    }
+
+    private boolean maySend(Pending own, Set<Integer> blocked) {
+        return !own.writes.isEmpty()
+                && (!blocked.contains(own.writes.getFirst().write().database())
+                        || selection.included().contains(Hold.AFTER_PENDING));
+    }
+
+    /** Marks the pending writes as in flight while it sends them, so that the mark outlasts a crash. */
+    private void sendMarked(Pending own, BatchSender sender, Set<Integer> blocked, Runnable progress)
+            throws ReplayStoppedException {
         int database = own.writes.getFirst().write().database();
         Set<Long> inDoubt = new HashSet<>(holds.inFlight(database));
         Set<Long> all = new HashSet<>(inDoubt);
         own.writes.forEach(one -> all.add(one.position()));
         saveInFlight(database, all);
         try {
-            send(own, sender, inDoubt, progress);
+            send(own, sender, blocked, inDoubt, progress);
         } finally {
             saveInFlight(database, inDoubt);
         }
@@ -294,9 +317,9 @@ final class FolderReplay {
     }
 
     /** @param inDoubt kept up to date with the positions of the writes that may be applied and are not recorded */
-    private void send(Pending own, BatchSender sender, Set<Long> inDoubt, Runnable progress)
+    private void send(Pending own, BatchSender sender, Set<Integer> blocked, Set<Long> inDoubt, Runnable progress)
             throws ReplayStoppedException {
-        while (!own.writes.isEmpty()) {
+        while (maySend(own, blocked)) {
             List<Long> positions = own.writes.stream().map(Numbered::position).toList();
             List<LostWrite> writes = own.writes.stream().map(Numbered::write).toList();
             if (!selection.included().contains(Hold.REVOKED)) {
@@ -315,6 +338,7 @@ final class FolderReplay {
                 if (BatchSender.mayRunLater(reply)) {
                     replayed.recordSkipped(LostFolder.counterOf(done.write()), done.number());
                     tally.unapplied++;
+                    blocked.add(done.write().database());
                 } else {
                     replayed.recordReplayed(
                             LostFolder.counterOf(done.write()),
@@ -330,7 +354,6 @@ final class FolderReplay {
             positions.subList(0, replies.size()).forEach(inDoubt::remove);
             progress.run();
         }
-        own.bytes = 0;
     }
 
     private static void recordUnmatchedCancels(Numbered done, Reply reply, ReplayCounts tally) {

@@ -16,8 +16,8 @@ enum Hold {
     TRANSACTION("they are records of committed Kafka transactions, whose application may have repeated them"),
     PARTIAL_TRANSACTION("they are the last records of committed Kafka transactions, whose first ones may be missing"),
     INTERRUPTED("an interrupted replay may have applied them, too long ago for duplicates to be recognized"),
-    AFTER_PENDING("they follow writes that are not replayed yet, in an interrupted batch or an older folder"),
-    BEFORE_REPLAYED("they are older than writes of another folder that have been replayed"),
+    AFTER_PENDING("they follow writes that are still pending, in this folder or an older one"),
+    BEFORE_REPLAYED("they are older than writes of another folder that have been replayed, and may overwrite them"),
     REPLAYED_ELSEWHERE("another node began to replay them too long ago for duplicates to be recognized");
 
     private final String reason;

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Consecutive writes of one database that go to one group in one entry.
  *
  * <p>A group that runs out of memory or script budget rejects some writes of an entry and applies others. Rejected
- * writes are resent later, so a write may not join a batch if it could overtake one with the same key.
+ * writes are resent later, so a write may not join a batch if it could overtake one with the same key. An EVALSHA
+ * stays pending if its script is missing, so only calls of the same script may follow it.
  */
 final class ReplayBatch {
     private final List<RoutedWrite> writes = new ArrayList<>();
@@ -27,7 +28,7 @@ final class ReplayBatch {
 
     /** Adds the next write, unless it has to wait for the next batch. The first one is always added. */
     boolean add(RoutedWrite write) {
-        if (!writes.isEmpty() && (!hasSameGroup(write) || mayOvertake(write))) {
+        if (!writes.isEmpty() && (!hasSameGroup(write) || mayOvertake(write) || mayOvertakeScript(write))) {
             return false;
         }
         writes.add(write);
@@ -46,6 +47,11 @@ final class ReplayBatch {
     private boolean mayOvertake(RoutedWrite write) {
         return write.refusable().compareTo(refusable) < 0
                 && (mayTouchAnyKey || write.keys().isEmpty() || !Collections.disjoint(refusableKeys, write.keys()));
+    }
+
+    private boolean mayOvertakeScript(RoutedWrite write) {
+        Bytes last = writes.getLast().digest();
+        return !last.isEmpty() && !last.equals(write.digest());
     }
 
     int size() {

@@ -183,9 +183,10 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         BatchSender sender = new BatchSender(router, request.has("skip-refused"));
         Runnable reportProgress = () -> progress.accept(
                 Outcome.inProgress("replaying lost writes").withProgress(sum(folders, tally -> tally.replayed), due));
+        Set<Integer> blocked = new TreeSet<>();
         try {
             for (FolderReplay folder : folders) {
-                folder.run(sender, reportProgress);
+                folder.run(sender, blocked, reportProgress);
             }
         } catch (IOException | ReplayStoppedException | ControlException stopped) {
             String reason = stopped instanceof IOException failed ? FileErrors.text(failed) : stopped.getMessage();
@@ -199,7 +200,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         String omissions = omissionsOf(folders) + (gone.size() > deleted ? "; some databases are skipped" : "");
         return report(
                 omissions.isEmpty() ? Outcome.State.DONE : Outcome.State.INCOMPLETE,
-                "replayed " + (due - sum(folders, tally -> tally.unapplied)) + " writes" + omissions,
+                "replayed " + sum(folders, tally -> tally.replayed - tally.unapplied) + " writes" + omissions,
                 folders,
                 warnings,
                 false);

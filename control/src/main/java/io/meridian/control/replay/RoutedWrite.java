@@ -30,8 +30,9 @@ import java.util.Set;
  * A lost write, routed to the groups that own its keys now, as one transaction with an idempotency key per group.
  *
  * @param keys the keys that it declares; empty if it may touch any key
+ * @param digest of its script, if it is a single EVALSHA; otherwise empty
  */
-record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable refusable) {
+record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable refusable, Bytes digest) {
     /** The reasons for which a group may temporarily reject a write. Each includes those before it. */
     enum Refusable {
         NEVER,
@@ -84,7 +85,12 @@ record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable 
         Transaction.IdempotencyKey request = requestOf(write, memoryBytesMax);
         Map<String, Transaction> byGroup = new LinkedHashMap<>();
         steps.forEach((group, own) -> byGroup.put(group, new Transaction(List.of(), own, request)));
-        return new RoutedWrite(byGroup, namesAllKeys ? keys : Set.of(), refusable);
+        return new RoutedWrite(byGroup, namesAllKeys ? keys : Set.of(), refusable, digestOf(write));
+    }
+
+    private static Bytes digestOf(LostWrite write) {
+        Args first = write.commands().getFirst().args();
+        return write.commands().size() == 1 && first.isWord(0, "EVALSHA") ? first.bytesAt(1) : Bytes.EMPTY;
     }
 
     /** Takes the right to flush from a script, which may take another branch on the current data. */

@@ -52,7 +52,10 @@ final class FolderOrderIT {
             assertThat(operator.runUntilDone("ap-1", replay(""))).contains("replayed 2 writes");
             Files.move(away, lost.getFirst().path());
             assertThat(operator.runUntilIncomplete("ap-1", replay("")))
-                    .contains("--include before-replayed", "replayed 0 writes");
+                    .contains("--include before-replayed", "may overwrite them", "replayed 0 writes");
+            try (Client client = cluster.client("eu-1")) {
+                assertThat(client.run("LRANGE l 0 -1")).isEqualTo("[b, c]");
+            }
             operator.runUntilDone("ap-1", replay("&database=default&include=before-replayed"));
             try (Client client = cluster.client("eu-1")) {
                 assertThat(client.run("LRANGE l 0 -1")).isEqualTo("[b, c, a]");
