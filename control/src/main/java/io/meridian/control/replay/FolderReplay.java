@@ -71,7 +71,15 @@ final class FolderReplay {
      * @param number among the writes with the same {@link LostFolder#counterOf}
      * @param position among the writes of its database
      */
-    private record Numbered(LostWrite write, long number, long position) {}
+    private record Numbered(LostWrite write, long number, long position) {
+        /**
+         * The name under which its progress is recorded. Kafka transactions have their own, because version 0.3.0 fails
+         * to replay them after a rollback, and then records them as replayed.
+         */
+        String counter() {
+            return LostFolder.counterOf(write) + (write.isOfKafkaTransaction() ? "-transactions" : "");
+        }
+    }
 
     /** Numbers the writes of one pass over the folder. */
     private static final class Numbering {
@@ -137,7 +145,7 @@ final class FolderReplay {
         }
         ReplayCounts tally = tallyOf(write);
         if (write.commands().isEmpty()) {
-            replayed.recordSkipped(LostFolder.counterOf(write), one.number());
+            replayed.recordSkipped(one.counter(), one.number());
             if (write.replay(commands) != Replay.IGNORED) {
                 tally.refused += isRefused ? 1 : 0;
                 tally.copied += isRefused ? 0 : 1;
@@ -147,7 +155,7 @@ final class FolderReplay {
         tally.writes++;
         if (isRecorded(one) || (wasPiped(write) && isSelected(write))) {
             tally.replayedBefore++;
-            if (replayed.hasFailed(LostFolder.counterOf(write), one.number())) {
+            if (replayed.hasFailed(one.counter(), one.number())) {
                 tally.recordError("write " + one.number() + " (" + nameOf(write) + "), in an earlier run");
             }
         } else if (isDue(one)) {
@@ -169,6 +177,8 @@ final class FolderReplay {
     /** @param reasons empty for a write that is never replayed */
     private void holdBack(Numbered one, Set<Hold> reasons) {
         ReplayCounts tally = tallyOf(one.write());
+        replayed.recordSkipped(one.counter(), one.number());
+        // A later check of the outcomes may move a transaction's batches out of the write, and leave others.
         replayed.recordSkipped(LostFolder.counterOf(one.write()), one.number());
         tally.held++;
         countCommands(one.write(), reasons.isEmpty() ? tally.manualCommands : tally.heldCommands);
@@ -187,10 +197,8 @@ final class FolderReplay {
 
     private Set<Hold> holdsOf(Numbered one) {
         Set<Hold> all = holds.of(one.write().database(), one.position());
-        switch (one.write().commit()) {
-            case NONE -> {}
-            case WHOLE -> all.add(Hold.TRANSACTION);
-            case PARTIAL -> all.add(Hold.PARTIAL_TRANSACTION);
+        if (one.write().isCommit()) {
+            all.add(Hold.TRANSACTION);
         }
         if (callers.isRevoked(one.write())) {
             all.add(Hold.REVOKED);
@@ -215,7 +223,7 @@ final class FolderReplay {
     }
 
     private boolean isRecorded(Numbered one) {
-        return replayed.isReplayed(LostFolder.counterOf(one.write()), one.number());
+        return replayed.isReplayed(one.counter(), one.number());
     }
 
     private boolean isDue(Numbered one) {
@@ -235,7 +243,7 @@ final class FolderReplay {
     /**
      * Replays the pending writes.
      *
-     * @param blocked the databases of which a write has stayed pending in this run, in any folder; this method adds to it
+     * @param blocked the databases with a write that this run has left pending, in any folder; kept up to date
      * @param progress called after each batch
      */
     void run(BatchSender sender, Set<Integer> blocked, Runnable progress) throws IOException, ReplayStoppedException {
@@ -244,12 +252,11 @@ final class FolderReplay {
             Numbered one = numbering.next(write);
             if (isDue(one)) {
                 Pending own = pending.computeIfAbsent(write.database(), _ -> new Pending());
-                if (own.writes.size() >= BATCH_WRITES_MAX
-                        || own.bytes + write.item().length() > CommandBatch.BYTES_MAX / 2) {
+                if (own.writes.size() >= BATCH_WRITES_MAX || own.bytes + write.bytes() > CommandBatch.BYTES_MAX / 2) {
                     flush(own, sender, blocked, progress);
                 }
                 own.writes.add(one);
-                own.bytes += write.item().length();
+                own.bytes += write.bytes();
             }
         });
         for (Pending own : pending.values()) {
@@ -260,7 +267,7 @@ final class FolderReplay {
             folder.read(commands, (write, _) -> {
                 Numbered one = again.next(write);
                 if (isSelected(write) && !write.commands().isEmpty() && wasPiped(write)) {
-                    replayed.recordReplayed(LostFolder.counterOf(write), one.number());
+                    replayed.recordReplayed(one.counter(), one.number());
                 }
             });
             replayed.save();
@@ -336,12 +343,12 @@ final class FolderReplay {
                 recordUnmatchedCancels(done, reply, tally);
                 recordPossibleDuplicates(done.write(), reply, tally);
                 if (BatchSender.mayRunLater(reply)) {
-                    replayed.recordSkipped(LostFolder.counterOf(done.write()), done.number());
+                    replayed.recordSkipped(done.counter(), done.number());
                     tally.unapplied++;
                     blocked.add(done.write().database());
                 } else {
                     replayed.recordReplayed(
-                            LostFolder.counterOf(done.write()),
+                            done.counter(),
                             done.number(),
                             BatchSender.errorIn(reply).isPresent());
                 }

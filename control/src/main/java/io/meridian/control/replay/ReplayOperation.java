@@ -244,7 +244,8 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         List<String> lines = new ArrayList<>();
         if (!tally.manualCommands.isEmpty()) {
             lines.add(database + ": never replayed, so repeat what is still wanted: " + listOf(tally.manualCommands)
-                    + ". The Redis commands are in database-" + id + ".held");
+                    + ". The Redis commands are in database-" + id + ".held, and the Kafka records in database-" + id
+                    + "-held-records.jsonl");
         }
         if (!tally.heldCommands.isEmpty()) {
             lines.add(database + ": held back: " + listOf(tally.heldCommands));

@@ -33,25 +33,17 @@ import java.util.stream.Stream;
  * @param content the transaction; a single command is wrapped in one
  * @param isTransaction false for a single command
  * @param found what a check has found beyond the declarations of its commands; see {@link #replay}
+ * @param isCommit whether it stands for the commit of a Kafka transaction; see {@link Commits}
  */
 public record LostWrite(
-        Id id, Bytes item, int database, Transaction content, boolean isTransaction, Replay found, Commit commit) {
+        Id id, Bytes item, int database, Transaction content, boolean isTransaction, Replay found, boolean isCommit) {
     private static final String ERASED = "erased";
 
     /** Starts the argument of the ECHO that stands for an internal barrier, which no version may ever replay. */
     private static final String BARRIER = "barrier: ";
 
     LostWrite(Id id, Bytes item, int database, Transaction content, boolean isTransaction) {
-        this(id, item, database, content, isTransaction, Replay.REPLAYED, Commit.NONE);
-    }
-
-    /** Whether a write has records of a committed Kafka transaction. */
-    public enum Commit {
-        NONE,
-        /** All of the transaction's records are in the folder. */
-        WHOLE,
-        /** The transaction may have earlier records, which the failover has aborted or the folder lacks. */
-        PARTIAL
+        this(id, item, database, content, isTransaction, Replay.REPLAYED, false);
     }
 
     /** The origin and sequence of a write's batch, and its position in that batch. */
@@ -105,7 +97,7 @@ public record LostWrite(
     }
 
     private static Replay replayOf(Args line, CommandTable table) {
-        // The batches of a transaction that is known to have committed are no longer transactional.
+        // The batches of a transaction that is replayed as a whole are no longer transactional.
         return LostTransactions.batchIn(line).isPresent()
                 ? Replay.MANUAL
                 : table.requireAgain(line).spec().replayOf(line);
@@ -113,17 +105,18 @@ public record LostWrite(
 
     /** The same write with a finding, unless it has a stricter one. */
     LostWrite finding(Replay more) {
-        return new LostWrite(id, item, database, content, isTransaction, Collections.max(List.of(found, more)), commit);
+        return new LostWrite(
+                id, item, database, content, isTransaction, Collections.max(List.of(found, more)), isCommit);
     }
 
-    LostWrite committed(Commit how) {
-        return new LostWrite(id, item, database, content, isTransaction, found, how);
+    LostWrite asCommit() {
+        return new LostWrite(id, item, database, content, isTransaction, found, true);
     }
 
     /** The same write with other commands. */
     LostWrite with(List<Transaction.Step> steps) {
         Transaction changed = new Transaction(content.watches(), steps, content.idempotencyKey());
-        return new LostWrite(id, item, database, changed, isTransaction, found, commit);
+        return new LostWrite(id, item, database, changed, isTransaction, found, isCommit);
     }
 
     /**
@@ -203,6 +196,24 @@ public record LostWrite(
                                 && command.args().count() == 2
                                 && command.args().isWord(0, "ECHO")
                                 && command.args().textAt(1).equals(ERASED));
+    }
+
+    /** Whether it has a batch or the commit of a Kafka transaction. */
+    public boolean isOfKafkaTransaction() {
+        return isCommit
+                || commands().stream()
+                        .anyMatch(command ->
+                                LostTransactions.batchIn(command.args()).isPresent());
+    }
+
+    /** Its size, including the records that a commit has taken over from earlier writes. */
+    public long bytes() {
+        return item.length()
+                + (isCommit
+                        ? commands().stream()
+                                .mapToLong(command -> command.args().byteCount())
+                                .sum()
+                        : 0);
     }
 
     /** Whether it had a WATCH, in which case it is no longer known whether it ran. */

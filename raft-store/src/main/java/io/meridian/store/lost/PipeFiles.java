@@ -8,6 +8,9 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.family.topic.LostTransactions;
+import io.meridian.engine.queue.model.JsonWriter;
+import io.meridian.engine.topic.ReplayBatch;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileOutputStream;
@@ -20,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Scripts of users with limited rights are omitted, because they would run with the operator's rights. Requests to
  * the queue's HTTP API and to topics are omitted too. A request keeps its idempotency key. Transactions with WATCH go
  * into a second file, since whether they ran depended on a state that is gone. Signed requests that the group may have
- * run too go into a third. Writes that are never replayed, such as a flush or a grant, go into a file for reading.
+ * run too go into a third. Writes that are never replayed, such as a flush or a grant, go into a file for reading,
+ * and the records of Kafka transactions that are never replayed into another.
  */
 final class PipeFiles implements Closeable {
     static final String SUFFIX = ".resp";
@@ -41,6 +46,7 @@ final class PipeFiles implements Closeable {
     private static final int OPEN_FILES_MAX = 128;
 
     private static final String HELD = ".held";
+    private static final String HELD_RECORDS = "-held-records.jsonl";
     private static final String PARTIAL = ".tmp";
 
     /** Appended to the name of a file that may have writes which a move has copied, or refused scripts. */
@@ -77,18 +83,20 @@ final class PipeFiles implements Closeable {
         // Created even if it stays empty, to show that the database has lost writes.
         CommandFile file = file(nameOf(write) + SUFFIX);
         databases.add(write.database());
+        for (Transaction.Queued command : write.commands()) {
+            Optional<ReplayBatch> held = LostTransactions.batchIn(command.args());
+            if (held.isPresent()) {
+                file("database-" + write.database() + HELD_RECORDS).write(held.get());
+            }
+        }
         if (write.commands().isEmpty() || write.hasOperation()) {
             return;
         }
         if (write.replay(commands) != Replay.REPLAYED) {
-            append(write, file(heldFileOf(write.database())));
+            append(write, file("database-" + write.database() + HELD));
         } else if (write.canBePiped(commands)) {
             append(write, file);
         }
-    }
-
-    private static String heldFileOf(int database) {
-        return "database-" + database + HELD;
     }
 
     private void append(LostWrite write, CommandFile file) throws IOException {
@@ -143,8 +151,10 @@ final class PipeFiles implements Closeable {
                     StandardCopyOption.ATOMIC_MOVE);
         }
         for (int database : databases) {
-            if (!files.containsKey(heldFileOf(database))) {
-                Files.deleteIfExists(folder.resolve(heldFileOf(database)));
+            for (String name : List.of("database-" + database + HELD, "database-" + database + HELD_RECORDS)) {
+                if (!files.containsKey(name)) {
+                    Files.deleteIfExists(folder.resolve(name));
+                }
             }
         }
     }
@@ -156,7 +166,7 @@ final class PipeFiles implements Closeable {
         }
     }
 
-    /** Commands in RESP, as one connection would send them. */
+    /** Commands in RESP, as one connection would send them, or Kafka batches in JSON. */
     private static final class CommandFile {
         private final Path path;
         private @Nullable OutputStream stream;
@@ -205,6 +215,19 @@ final class PipeFiles implements Closeable {
                 out().write(line.array(), line.startAt(word), line.lengthAt(word));
                 text("\r\n");
             }
+        }
+
+        void write(ReplayBatch held) throws IOException {
+            Bytes line = new JsonWriter()
+                    .open('{')
+                    .field("topic", held.batch().topic())
+                    .field("partition", held.batch().partition())
+                    .name("batchBase64")
+                    .base64(held.batch().bytes())
+                    .close('}')
+                    .toBytes();
+            out().write(line.array(), line.offset(), line.length());
+            text("\n");
         }
 
         private void text(String text) throws IOException {

@@ -126,20 +126,20 @@ record Refusals(
     }
 
     /**
-     * A function that removes the refused commands from each write, and makes it cancel its canceled messages. Pass it
-     * all writes of the folder, in order.
+     * A function that removes the refused commands from each write, makes it cancel its canceled messages, and joins
+     * the batches of committed Kafka transactions. Pass it all writes of the folder, in order.
      */
     UnaryOperator<LostWrite> filter() {
         int[] next = {0};
         Map<Integer, List<Args>> added =
                 canceled.stream().collect(Collectors.toMap(Canceled::command, Canceled::lines));
+        Commits.Joiner transactions = commits.joiner();
         return write -> {
             int first = next[0];
             next[0] += write.commands().size();
             List<Args> own = added.getOrDefault(first, List.of());
             boolean isIntact = refused.get(first, next[0]).isEmpty() && own.isEmpty();
-            LostWrite committed = commits.applyTo(write, first);
-            return isIntact ? committed : remainderOf(committed, first, own);
+            return transactions.apply(write, first, isIntact ? write : remainderOf(write, first, own));
         };
     }
 
@@ -174,6 +174,6 @@ record Refusals(
                 new Transaction(original.watches(), steps, hasRun ? original.idempotencyKey() : null),
                 write.isTransaction(),
                 write.found(),
-                write.commit());
+                write.isCommit());
     }
 }

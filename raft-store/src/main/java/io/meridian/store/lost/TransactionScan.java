@@ -8,8 +8,8 @@ import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.topic.LostTransactions;
 import io.meridian.engine.topic.ReplayBatch;
-import io.meridian.engine.topic.model.ProducerEpoch;
 import io.meridian.engine.topic.transaction.TransactionOperations.EndTransaction;
+import io.meridian.store.lost.Commits.Producer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -28,18 +28,33 @@ import org.slf4j.LoggerFactory;
 final class TransactionScan {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionScan.class);
 
-    private record Producer(int database, ProducerEpoch epoch) {}
+    /** A transaction is replayed in one log entry. */
+    private static final long TRANSACTION_BYTES_MAX = 16 << 20;
+
+    /** A reader of the folder keeps the batches of all open transactions in memory. */
+    private static final long OPEN_BYTES_MAX = 64 << 20;
+
+    /** The least that a batch counts as, which bounds the work of that entry. */
+    private static final int BATCH_BYTES_MIN = 256;
+
+    /** A producer's current transaction. */
+    private static final class Open {
+        // The numbers of the commands with its batches.
+        final List<Integer> batches = new ArrayList<>();
+        long bytes;
+        boolean isTooLarge;
+    }
 
     private record Partition(Producer producer, String topic, int partition) {}
 
     private final Map<Producer, EndTransaction> firstEnds = new HashMap<>();
     // The producers whose current transaction may have records that are not in the folder.
     private final Set<Producer> begunEarlier = new HashSet<>();
-    // The numbers of the commands with the batches of each producer's current transaction.
-    private final Map<Producer, List<Integer>> open = new HashMap<>();
+    private final Map<Producer, Open> open = new HashMap<>();
     private final Map<Partition, Long> lastOffsets = new HashMap<>();
     private final BitSet skipped = new BitSet();
     private final Commits commits = Commits.none();
+    private long openBytes;
     private int next;
 
     void preview(LostWrite write) {
@@ -79,13 +94,14 @@ final class TransactionScan {
         Optional<Reply> reply = outcome.map(Outcome::reply);
         for (Transaction.Queued command : write.commands()) {
             Args line = command.args();
-            LostTransactions.batchIn(line).ifPresent(batch -> addBatch(write.database(), batch, reply));
+            LostTransactions.batchIn(line)
+                    .ifPresent(batch -> addBatch(write.database(), batch, line.byteCount(), reply));
             LostTransactions.endIn(line).ifPresent(end -> addEnd(write.database(), end, reply));
             next = Math.incrementExact(next);
         }
     }
 
-    private void addBatch(int database, ReplayBatch batch, Optional<Reply> reply) {
+    private void addBatch(int database, ReplayBatch batch, int bytes, Optional<Reply> reply) {
         Producer producer = new Producer(database, LostTransactions.producerOf(batch));
         if (reply.isPresent()) {
             // A retry gets the offset of the stored batch.
@@ -98,7 +114,17 @@ final class TransactionScan {
             }
             lastOffsets.put(partition, offset);
         }
-        open.computeIfAbsent(producer, _ -> new ArrayList<>()).add(next);
+        Open own = open.computeIfAbsent(producer, _ -> new Open());
+        own.batches.add(next);
+        int counted = Math.max(bytes, BATCH_BYTES_MIN);
+        own.isTooLarge |= own.bytes + counted > TRANSACTION_BYTES_MAX || openBytes + counted > OPEN_BYTES_MAX;
+        if (own.isTooLarge) {
+            openBytes -= own.bytes;
+            own.bytes = 0;
+        } else {
+            openBytes += counted;
+            own.bytes += counted;
+        }
     }
 
     private void addEnd(int database, EndTransaction end, Optional<Reply> reply) {
@@ -106,7 +132,8 @@ final class TransactionScan {
             return;
         }
         Producer producer = new Producer(database, end.producer());
-        List<Integer> batches = Optional.ofNullable(open.remove(producer)).orElse(List.of());
+        Open own = Optional.ofNullable(open.remove(producer)).orElseGet(Open::new);
+        openBytes -= own.bytes;
         if (reply.isEmpty()) {
             // The group may have refused this end, so the next batches may belong to the same transaction.
             begunEarlier.add(producer);
@@ -115,12 +142,12 @@ final class TransactionScan {
         }
         boolean isPartial = begunEarlier.remove(producer);
         if (!end.isCommit()) {
-            batches.forEach(skipped::set);
-        } else if (isPartial) {
-            batches.forEach(commits.partial()::set);
+            own.batches.forEach(skipped::set);
+        } else if (isPartial || own.isTooLarge) {
             commits.partial().set(next);
-        } else {
-            batches.forEach(commits.whole()::set);
+        } else if (!own.batches.isEmpty()) {
+            own.batches.forEach(commits.whole()::set);
+            commits.whole().set(next);
         }
     }
 
@@ -128,7 +155,7 @@ final class TransactionScan {
     Refusals addTo(Refusals found) {
         BitSet refused = (BitSet) found.refused().clone();
         refused.or(skipped);
-        open.values().forEach(batches -> batches.forEach(refused::set));
+        open.values().forEach(own -> own.batches.forEach(refused::set));
         return new Refusals(refused, found.loads(), found.canceled(), commits, found.unknown(), found.whyUnknown());
     }
 }

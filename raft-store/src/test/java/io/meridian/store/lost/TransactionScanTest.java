@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.lost;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
@@ -10,7 +11,6 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.command.Replay;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.family.AllCommands;
@@ -35,21 +35,22 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which records of lost Kafka transactions a folder offers for replay. */
 final class TransactionScanTest {
     private static final CommandTable TABLE = AllCommands.TABLE;
-    private static final String ID = "payments";
     private static final long NOW_MILLIS = 2_000_000_000_000L;
 
     private final GroupState state = emptyState();
     private final List<byte[]> entries = new ArrayList<>();
+    private String id = "payments";
     private ProducerEpoch producer;
     private int survivingEntries;
     private long number;
@@ -60,12 +61,12 @@ final class TransactionScanTest {
 
     TransactionScanTest() {
         var _ = run(new EnsureTopic("clicks", 1));
-        producer = run(new InitTransactions(ID, 60_000, Optional.empty()));
+        producer = run(new InitTransactions(id, 60_000, Optional.empty()));
         survivingEntries = entries.size();
     }
 
     @Test
-    void onlyCommittedBatchesAreOfferedAndEachOnce() throws IOException {
+    void eachCommittedTransactionIsOneCommandWithEachBatchOnce() throws IOException {
         produce("a");
         sequence--;
         produce("a");
@@ -77,20 +78,20 @@ final class TransactionScanTest {
         end(true);
         produce("open");
 
-        assertThat(offered(true)).containsExactly("WHOLE a", "WHOLE b", "WHOLE c");
+        assertThat(offered(true)).containsExactly("REPLAYED a b", "REPLAYED c");
     }
 
     @Test
     void aCommitThatTheOldGroupRefusedCommitsNothing() throws IOException {
         produce("fenced");
-        var _ = run(new InitTransactions(ID, 60_000, Optional.empty()));
-        assertThat(log(new EndTransaction(ID, producer, number, true))).isInstanceOf(Reply.Failure.class);
+        var _ = run(new InitTransactions(id, 60_000, Optional.empty()));
+        assertThat(log(new EndTransaction(id, producer, number, true))).isInstanceOf(Reply.Failure.class);
 
         assertThat(offered(true)).isEmpty();
     }
 
     @Test
-    void aTransactionWhoseFirstRecordsSurvivedIsPartial() throws IOException {
+    void aTransactionWhoseFirstRecordsSurvivedIsOnlyExported() throws IOException {
         produce("a");
         survivingEntries = entries.size();
         produce("b");
@@ -98,7 +99,43 @@ final class TransactionScanTest {
         produce("c");
         end(true);
 
-        assertThat(offered(true)).containsExactly("PARTIAL b", "MANUAL commit", "WHOLE c");
+        assertThat(offered(true)).containsExactly("MANUAL b", "MANUAL commit", "REPLAYED c");
+        assertThat(exported()).containsExactly("b");
+    }
+
+    @Test
+    void aTransactionThatIsTooLargeForOneEntryIsOnlyExported() throws IOException {
+        for (int i = 0; i < 17; i++) {
+            produce("large", 1_000_000);
+        }
+        end(true);
+        for (int i = 0; i < 16; i++) {
+            produce("fits", 1_000_000);
+        }
+        end(true);
+
+        assertThat(offered(true))
+                .hasSize(19)
+                .endsWith("MANUAL large", "MANUAL commit", "REPLAYED" + " fits".repeat(16));
+        assertThat(exported()).hasSize(17).containsOnly("large");
+    }
+
+    @Test
+    void theTransactionsOfTwoProducersAreKeptApart() throws IOException {
+        produce("a");
+        ProducerEpoch first = producer;
+        long firstNumber = number;
+        id = "refunds";
+        producer = run(new InitTransactions(id, 60_000, Optional.empty()));
+        sequence = 0;
+        produce("b");
+        assertThat(run(new EndTransaction("payments", first, firstNumber, true)))
+                .isTrue();
+        produce("c");
+        end(true);
+
+        assertThat(offered(true)).containsExactly("REPLAYED a", "REPLAYED b c");
+        assertThat(exported()).isEmpty();
     }
 
     @Test
@@ -119,19 +156,23 @@ final class TransactionScanTest {
     }
 
     private void produce(String value) {
-        number = run(new BeginTransaction(ID, producer));
-        var _ = run(new AddPartitionsToTransaction(ID, producer, List.of(new TopicPartitions("clicks", List.of(0)))));
+        produce(value, 0);
+    }
+
+    private void produce(String value, int paddingBytes) {
+        number = run(new BeginTransaction(id, producer));
+        var _ = run(new AddPartitionsToTransaction(id, producer, List.of(new TopicPartitions("clicks", List.of(0)))));
         Bytes batch = new BatchBuilder(NOW_MILLIS)
-                .add(null, Bytes.of("value=" + value + ";"), List.of())
+                .add(null, Bytes.of("value=" + value + ";" + " ".repeat(paddingBytes)), List.of())
                 .from(producer.producerId(), producer.epoch(), sequence++)
                 .transactional()
                 .build();
-        assertThat(run(new Append(List.of(new Append.Batch("clicks", 0, batch, true, NOW_MILLIS)), ID)))
+        assertThat(run(new Append(List.of(new Append.Batch("clicks", 0, batch, true, NOW_MILLIS)), id)))
                 .allMatch(result -> result.refusal().isEmpty());
     }
 
     private void end(boolean isCommit) {
-        assertThat(run(new EndTransaction(ID, producer, number, isCommit))).isTrue();
+        assertThat(run(new EndTransaction(id, producer, number, isCommit))).isTrue();
     }
 
     private <R> R run(TopicOperation<R> operation) {
@@ -177,14 +218,29 @@ final class TransactionScanTest {
         lost.read(
                 TABLE,
                 (write, _) -> write.commands().forEach(command -> {
-                    Replay replay = write.replay(TABLE);
-                    Matcher value = Pattern.compile("value=(\\w+);")
-                            .matcher(command.args().textAt(3));
-                    offered.add((replay == Replay.REPLAYED ? write.commit().name() : replay.name()) + " "
-                            + (value.find()
-                                    ? value.group(1)
-                                    : LostTopicOperations.nameOf(command.args()).split(" ", 3)[1]));
+                    String values = valuesIn(command.args().textAt(3));
+                    offered.add(write.replay(TABLE) + " "
+                            + (values.isEmpty()
+                                    ? LostTopicOperations.nameOf(command.args()).split(" ", 3)[1]
+                                    : values));
                 }));
         return offered;
+    }
+
+    private List<String> exported() throws IOException {
+        Path file = folder.resolve("database-0-held-records.jsonl");
+        return (Files.exists(file) ? Files.readAllLines(file) : List.<String>of())
+                .stream()
+                        .map(line -> line.substring(line.lastIndexOf(':') + 2, line.length() - 2))
+                        .map(batch -> valuesIn(new String(Base64.getDecoder().decode(batch), ISO_8859_1)))
+                        .toList();
+    }
+
+    private static String valuesIn(String bytes) {
+        return Pattern.compile("value=(\\w+);")
+                .matcher(bytes)
+                .results()
+                .map(value -> value.group(1))
+                .collect(Collectors.joining(" "));
     }
 }

@@ -97,10 +97,9 @@ public final class LostTopicOperations {
     public static String nameOf(Args line) {
         return switch (operationIn(line)) {
             case UnreplayableChange(String operation) -> "TOPIC " + operation + " (cannot be replayed)";
-            case EndTransaction end ->
-                "TOPIC commit by " + end.transactionalId() + " (may have records that are not in this folder)";
+            case EndTransaction end -> "TOPIC commit by " + end.transactionalId() + " (cannot be replayed as a whole)";
             case ReplayBatch _
-            when LostTransactions.batchIn(line).isPresent() -> "TOPIC Produce in a transaction (outcome unknown)";
+            when LostTransactions.batchIn(line).isPresent() -> "TOPIC Produce in a transaction (cannot be replayed)";
             case ReplayBatch _, AppendAll _ -> "TOPIC Produce";
             default -> "TOPIC " + line.textAt(2);
         };

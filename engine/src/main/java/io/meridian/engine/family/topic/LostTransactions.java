@@ -10,6 +10,7 @@ import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.OpenTransactions;
 import io.meridian.engine.topic.ReplayBatch;
+import io.meridian.engine.topic.instance.AppendAll;
 import io.meridian.engine.topic.model.ProducerEpoch;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.engine.topic.transaction.TransactionOperations.EndTransaction;
@@ -66,18 +67,24 @@ public final class LostTransactions {
                 .hasRecords(end.transactionalId(), end.producer());
     }
 
-    /** The command that appends the records of a committed batch outside any transaction. */
-    public static Args committed(Args line) {
-        ReplayBatch replay = batchIn(line).orElseThrow();
-        Append.Batch lost = replay.batch();
-        Append.Batch plain = new Append.Batch(
-                lost.topic(),
-                lost.partition(),
-                BatchHeader.withoutTransaction(lost.bytes()),
-                lost.hasNullKey(),
-                lost.minTimestamp());
+    /**
+     * The command that appends all batches of a committed transaction or none, as ordinary records.
+     *
+     * @param lines the kept commands with those batches; at least one
+     * @param nonce differs between transactions
+     */
+    public static Args committed(List<Args> lines, long nonce) {
+        List<Append.Batch> batches = lines.stream()
+                .map(line -> batchIn(line).orElseThrow().batch())
+                .map(lost -> new Append.Batch(
+                        lost.topic(),
+                        lost.partition(),
+                        BatchHeader.withoutTransaction(lost.bytes()),
+                        lost.hasNullKey(),
+                        lost.minTimestamp()))
+                .toList();
         return TopicCommands.lineOf(
-                new ReplayBatch(plain, replay.position()),
-                Codec.of(TopicLimits.class).decode(line.bytesAt(4)));
+                new AppendAll(new AppendAll.Id("lost transactions", 0, nonce), batches),
+                Codec.of(TopicLimits.class).decode(lines.getLast().bytesAt(4)));
     }
 }

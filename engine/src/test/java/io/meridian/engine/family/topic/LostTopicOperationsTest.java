@@ -224,7 +224,7 @@ class LostTopicOperationsTest {
                 .containsExactly(
                         "TOPIC EnsureTopic",
                         "TOPIC DeleteRecords (cannot be replayed)",
-                        "TOPIC Produce in a transaction (outcome unknown)");
+                        "TOPIC Produce in a transaction (cannot be replayed)");
         assertThat(replay(lost)).map(Reply.Failure.class::isInstance).containsExactly(false, true, true);
         assertThat(stored()).isEqualTo("a");
     }
