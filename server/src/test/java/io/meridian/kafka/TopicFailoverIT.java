@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -108,6 +109,44 @@ final class TopicFailoverIT {
             assertThat(operator.runUntilIncomplete("ap-1", "replay-lost?run=3")).contains("replayed 2 writes");
             operator.runUntilIncomplete("ap-1", "replay-lost?run=4");
             assertValues(cluster, "eu-1", List.of("kept", "new-1", "new-2", "new-3", "after", "lost-1", "lost-2"));
+        }
+    }
+
+    @Test
+    void aMemberCannotCommitAPositionFromTheLostHistory() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            RelocatedTopic.create(cluster, "ap-1", Map.of());
+            KafkaRest rest = KafkaRest.of(cluster, "ap-1");
+            rest.produce(NAME, 0, "kept");
+            try (KafkaConsumer<String, String> consumer = KafkaClients.of(cluster, "ap-1")
+                    .with("group.id", "g")
+                    .with("enable.auto.commit", "false")
+                    .with("session.timeout.ms", "300000")
+                    .consumer()) {
+                consumer.subscribe(List.of(NAME));
+                assertThat(poll(consumer, 1)).containsExactly("kept");
+                consumer.commitSync();
+                rest.produce(NAME, 0, "last");
+                assertValues(cluster, "eu-1", List.of("kept", "last"));
+                cluster.cut("ap", "eu");
+                rest.produce(NAME, 0, "lost");
+                assertThat(poll(consumer, 2)).containsExactly("last", "lost");
+                operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+                KafkaRest.of(cluster, "eu-1").produce(NAME, 0, "new");
+                cluster.endCuts();
+                Await.until(
+                        "the old leader has rejoined",
+                        () -> cluster.isServing("ap-1")
+                                && operator.post("eu-1", "doctor").body().contains("set-aside"));
+                cluster.awaitServing();
+
+                // Like many applications, it passes no leader epoch.
+                assertThatThrownBy(() -> consumer.commitSync(Map.of(PARTITION, new OffsetAndMetadata(3))))
+                        .isInstanceOf(CommitFailedException.class);
+                assertThat(poll(consumer, 2)).containsExactly("last", "new");
+            }
         }
     }
 

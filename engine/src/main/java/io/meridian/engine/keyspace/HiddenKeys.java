@@ -177,6 +177,11 @@ final class HiddenKeys implements MeteredKeyspace {
     }
 
     @Override
+    public int featureLevel() {
+        return view.featureLevel();
+    }
+
+    @Override
     public int nextEpoch(int current) {
         requireMutation();
         return group.auxiliary().leaderEpochs().next(current, group.wallSecond(view.nowMillis()));

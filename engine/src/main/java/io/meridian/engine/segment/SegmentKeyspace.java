@@ -5,7 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.HiddenKeyspace;
 
 /**
- * A database's hidden keys, with what else its topics need. A query may call only {@link #epochFloor} and
+ * A database's hidden keys, with what else its topics need. A query may call only {@link #epochFloor}, {@link #featureLevel} and
  * {@link #isSplit}.
  */
 public interface SegmentKeyspace extends HiddenKeyspace {
@@ -29,6 +29,9 @@ public interface SegmentKeyspace extends HiddenKeyspace {
 
     /** The lowest leader epoch of the database, which failovers and restores of its group raise. */
     int epochFloor();
+
+    /** The group's feature level. */
+    int featureLevel();
 
     /** Takes a leader epoch that is above this one, and that no history of the database has had. */
     int nextEpoch(int current);

@@ -108,6 +108,10 @@ public final class TopicState {
         return keys.isSplit();
     }
 
+    public int featureLevel() {
+        return keys.featureLevel();
+    }
+
     public Topics topics() {
         return new Topics(this);
     }

@@ -4,7 +4,6 @@ package io.meridian.engine.family.topic;
 import static io.meridian.engine.family.operation.OperationCommands.decoded;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.command.Command;
@@ -72,10 +71,6 @@ public final class TopicCommands {
             var _ = state.apply(new RaiseEpoch());
             // The backup may have the token of the running coordinator, which remembers the replaced groups.
             var _ = state.apply(new CoordinatorOperations.ClaimGroups());
-            if (keys.featureLevel() >= FeatureLevels.LEVEL_4) {
-                // A member that is still running would commit its later position, and so skip new records.
-                CoordinatorOperations.removeMembers(state);
-            }
             if (state.isSplit()) {
                 // A failover may have split the database since the restore checked the backup for change feeds.
                 state.maintainBy(state.nowMillis());
@@ -84,8 +79,8 @@ public final class TopicCommands {
     }
 
     /**
-     * Removes the members of consumer groups from the hidden keys of a restored cluster's database, for the same reason
-     * as {@link #afterRestore}.
+     * Removes the members of consumer groups from the hidden keys of a restored cluster's database, at any feature level; see
+     * {@link CoordinatorOperations.ClaimGroups}.
      */
     public static void removeRestoredMembers(SegmentKeyspace keys) {
         CoordinatorOperations.removeMembers(new TopicState(keys, TopicLimits.DEFAULT, TopicOperations.EXTENSIONS));

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.group;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.Replay;
+import io.meridian.engine.ordered.Key;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.Topic;
@@ -23,16 +25,32 @@ public final class CoordinatorOperations {
 
     private CoordinatorOperations() {}
 
-    /** Fences all earlier coordinators, and returns the new one's token. */
+    /**
+     * Fences all earlier coordinators, and returns the new one's token. In a new leader epoch it removes all members:
+     * one that has read lost records would commit its position, and its group would skip the records at those offsets.
+     */
     @Replay.As(Replay.IGNORED)
     public record ClaimGroups() implements TopicOperation.Removal<Long> {
         @Override
         public Long run(TopicState state) {
+            if (isInNewEpoch(state)) {
+                removeMembers(state);
+                state.tables().put(GroupTables.MEMBERS_EPOCH, Key.ROOT, (long)
+                        state.totals().epoch());
+            }
             long fence = state.nonceOf(state.nextNumber());
             new ConsumerGroups(state)
                     .changeTotals(totals -> totals.withFence(fence).writtenAt(state.nowMillis()));
             return fence;
         }
+    }
+
+    private static boolean isInNewEpoch(TopicState state) {
+        return state.featureLevel() >= FeatureLevels.LEVEL_4
+                && state.totals().epoch()
+                        > state.tables()
+                                .find(GroupTables.MEMBERS_EPOCH, Key.ROOT)
+                                .orElse(0L);
     }
 
     /** Removes the members of all groups, which must then join again, and fetch their committed offsets. */
@@ -160,7 +178,7 @@ public final class CoordinatorOperations {
 
     private static ConsumerGroups fenced(TopicState state, long fence) {
         ConsumerGroups groups = new ConsumerGroups(state);
-        if (groups.totals().fence() != fence) {
+        if (groups.totals().fence() != fence || isInNewEpoch(state)) {
             throw TopicError.NOT_COORDINATOR.because("the consumer groups have changed since they were loaded");
         }
         return groups;

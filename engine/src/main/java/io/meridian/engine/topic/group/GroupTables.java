@@ -23,5 +23,8 @@ final class GroupTables {
     /** By the number of a deleted topic that may still have offsets: the first group that has not been checked. */
     static final Table<String> DELETED_TOPICS = Table.of(165, String.class);
 
+    /** Has at most one row, from feature level 4: the leader epoch in which the members have joined, unless it is 0. */
+    static final Table<Long> MEMBERS_EPOCH = Table.of(166, Long.class);
+
     private GroupTables() {}
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.topic.TestTopics;
+import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.admin.AdminOperations;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.group.CoordinatorOperations.AdmitMembers;
@@ -36,6 +37,22 @@ class ConsumerGroupsTest {
 
         assertThatThrownBy(() -> commit("g", 0, 2, "")).hasMessageContaining("NOT_COORDINATOR");
         assertThatThrownBy(() -> topics.run(new ConfirmClaim(fence))).hasMessageContaining("NOT_COORDINATOR");
+        assertThat(offsetsOf("g")).containsExactly(1L);
+    }
+
+    @Test
+    void aNewLeaderEpochFencesTheCoordinatorAndRemovesTheMembersOnce() {
+        store("g", "old", "1", 1);
+        commit("g", 0, 1, "");
+
+        var _ = topics.run(new RaiseEpoch());
+
+        assertThatThrownBy(() -> commit("g", 0, 9, "")).hasMessageContaining("NOT_COORDINATOR");
+        fence = topics.run(new ClaimGroups());
+        store("g", "new", "2", 1);
+        fence = topics.run(new ClaimGroups());
+        assertThat(topics.run(new LoadGroups(fence, "")).groups())
+                .containsExactly(new GroupRecords("g", List.of(new GroupRecord(Bytes.of("new"), Bytes.of("2"), 1))));
         assertThat(offsetsOf("g")).containsExactly(1L);
     }
 
