@@ -62,6 +62,10 @@ public final class Errors {
     public static final Reply.Failure RIGHTS_CHANGED =
             FailureKind.TRYAGAIN.failure("the user's permissions have changed, and the command was not run");
 
+    /** The error for a command whose node has missed a stricter allow-list, or the deletion of a Kafka credential. */
+    public static final Reply.Failure ACCESS_CHANGED = FailureKind.TRYAGAIN.failure(
+            "the database's access rules or Kafka credentials have changed, and the command was not run");
+
     /** The error for a write to a created database that its group has not opened, or has lost in a failover. */
     public static final Reply.Failure DATABASE_NOT_OPEN =
             FailureKind.TRYAGAIN.failure("the database is not open in its group yet, nothing was applied");

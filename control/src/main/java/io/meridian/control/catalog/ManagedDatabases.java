@@ -9,6 +9,7 @@ import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.Revocation;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.control.records.Timeline;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
@@ -216,12 +217,44 @@ public final class ManagedDatabases {
                         .setRelocation(relocationFor(before, after))
                         .build();
             }
+            if (hasLevel4(before)) {
+                after = RecordRules.withGenerations(before, after);
+            }
             RecordRules.checkUpdate(before, after);
             return writeNext(batch, after.toBuilder());
         });
         // The change is in effect. If a group misses its copy, the reconciler sends it again.
         var _ = copies.open(updated, copies.servingGroups(updated), down);
         return updated;
+    }
+
+    private boolean hasLevel4(DatabaseRecord record) {
+        return Stream.concat(Stream.of(groups.metadataGroup()), copies.servingGroups(record).stream())
+                .allMatch(group -> groups.route(group)
+                        .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_4)
+                        .isPresent());
+    }
+
+    /**
+     * Returns once a database's groups refuse the clients that this record excludes, whichever node admits them, and
+     * that is safe from the loss of a region. Otherwise it reports an unknown outcome.
+     */
+    public void confirmExclusions(DatabaseRecord record) {
+        if (record.getCredentialGeneration() == 0) {
+            return;
+        }
+        GroupRecords.Responses opened = copies.open(record, copies.servingGroups(record), new HashMap<>());
+        if (!opened.isComplete()) {
+            throw Kind.UNKNOWN.error("the change is in effect, except at nodes that have missed it: repeat the request"
+                    + " when the group of database " + record.getName() + " is back; " + opened.reason());
+        }
+        confirmCopies(opened);
+    }
+
+    private void confirmCopies(GroupRecords.Responses opened) {
+        opened.copies().keySet().stream()
+                .flatMap(group -> Stream.ofNullable(opened.entries().get(group)))
+                .forEach(entry -> new Revocation(groups, entry).confirm());
     }
 
     /** See {@link #rotateTokens(String, BiConsumer)}. */
@@ -256,9 +289,7 @@ public final class ManagedDatabases {
         }
         revoked.revocation().confirm();
         // A failover of the database's group would bring back the passwords that ACL SETUSER gave these users.
-        opened.copies().keySet().stream()
-                .flatMap(group -> Stream.ofNullable(opened.entries().get(group)))
-                .forEach(entry -> new Revocation(groups, entry).confirm());
+        confirmCopies(opened);
         return rotated;
     }
 

@@ -113,6 +113,19 @@ final class RecordRules {
         check(after);
     }
 
+    /** Raises the generations by which groups refuse the clients of a node that has missed a stricter record. */
+    static DatabaseRecord withGenerations(DatabaseRecord before, DatabaseRecord after) {
+        boolean isListStricter = after.getAllowedIpsCount() > 0
+                && (before.getAllowedIpsCount() == 0
+                        || !after.getAllowedIpsList().containsAll(before.getAllowedIpsList()));
+        boolean isStricter = isListStricter || (after.getRequiresSignature() && !before.getRequiresSignature());
+        boolean losesCredential = !after.getKafkaCredentialsList().containsAll(before.getKafkaCredentialsList());
+        return after.toBuilder()
+                .setPolicyGeneration(before.getPolicyGeneration() + (isStricter ? 1 : 0))
+                .setCredentialGeneration(before.getCredentialGeneration() + (isStricter || losesCredential ? 1 : 0))
+                .build();
+    }
+
     private static List<Object> fixedPartOf(DatabaseRecord record) {
         return List.of(
                 record.getId(),
@@ -156,7 +169,9 @@ final class RecordRules {
                 record.getUsersList().stream()
                         .map(user -> Bytes.of(user.getName()))
                         .toList(),
-                Bytes.of(record.toByteArray()));
+                Bytes.of(record.toByteArray()),
+                record.getPolicyGeneration(),
+                record.getCredentialGeneration());
     }
 
     static DatabaseRecord recordOf(DatabaseCopy copy) {

@@ -31,13 +31,10 @@ public final class Revocation {
     /** Waits until the entry survives the loss of any one region, and otherwise reports an unknown outcome. */
     public void confirm() {
         long waitNanos = Math.min(groups.deadlineNanos() - System.nanoTime(), FailoverSafety.WAIT_MAX.toNanos());
-        long deadlineNanos = System.nanoTime() + waitNanos;
-        for (boolean isRetry = false; !safety.isDecided() && deadlineNanos - System.nanoTime() > 0; isRetry = true) {
-            if (isRetry) {
-                GroupCalls.pause(FailoverSafety.RETRY_MILLIS, Kind.UNKNOWN);
-            }
-            Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
-            join(safety.ask(left), left);
+        try {
+            safety.await(System.nanoTime() + waitNanos);
+        } catch (InterruptedException _) {
+            throw ControlException.interrupted(Kind.UNKNOWN);
         }
         safety.risk().ifPresent(risk -> {
             throw Kind.UNKNOWN.error(risk);

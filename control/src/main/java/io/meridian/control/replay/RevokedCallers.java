@@ -54,6 +54,10 @@ final class RevokedCallers {
         if (caller == null || database == null) {
             return false;
         }
+        if (caller.isCredential()) {
+            return database.kafkaCredentials().stream()
+                    .noneMatch(credential -> AclUsers.hashOfName(Bytes.of(credential.getUser())) == caller.name());
+        }
         AclUsers users = known.computeIfAbsent(database.id(), _ -> currentUsers.apply(database));
         // The connection is gone, so nothing is left that could outlive the password.
         return caller.needingPassword().refusal(users, commands, write.content()) != null

@@ -35,6 +35,9 @@ public final class AclUsers {
     /** The shared instance without changes; never modified. */
     public static final AclUsers NONE = new AclUsers();
 
+    /** In place of a user's presence flag, marks the item that holds the version. */
+    private static final int VERSION_ITEM = 2;
+
     private static final long BYTES_MAX = 16L << 20;
     private static final Reply.Failure FULL =
             FailureKind.OOM.failure("the users of this database take more than 16 MiB: ACL DELUSER removes some");
@@ -46,6 +49,7 @@ public final class AclUsers {
     // The same changes by the hash of the name, and then by name, so that no collision depends on the order of writes.
     private final NavigableSet<Change> byHash =
             new TreeSet<>(Comparator.comparingLong(Change::nameHash).thenComparing(Change::name));
+    private long version;
     private long bytes;
     private long memoryBytes;
     private LongConsumer account = _ -> {};
@@ -100,6 +104,16 @@ public final class AclUsers {
     /** The approximate heap bytes of the changed users. */
     public long memoryBytes() {
         return memoryBytes;
+    }
+
+    /** Rises with each ACL command from feature level 4, and orders the copies in a split database's further groups. */
+    public long version() {
+        return version;
+    }
+
+    /** Raises the version above its current value and this one. Needs feature level 4. */
+    public void raiseVersionAbove(long other) {
+        version = Math.max(version, other) + 1;
     }
 
     /** Finds a user by name. */
@@ -202,17 +216,23 @@ public final class AclUsers {
         copy.changed.putAll(changed);
         copy.byHash.addAll(byHash);
         copy.configuredNames.addAll(configuredNames);
+        copy.version = version;
         copy.bytes = bytes;
         copy.memoryBytes = memoryBytes;
         return copy;
     }
 
     public boolean isEmpty() {
-        return changed.isEmpty();
+        return changed.isEmpty() && version == 0;
     }
 
     public void writeTo(ByteWriter out) {
-        out.varint(changed.size());
+        out.varint(changed.size() + (version > 0 ? 1 : 0));
+        if (version > 0) {
+            out.bytes(Bytes.EMPTY);
+            out.u8(VERSION_ITEM);
+            out.varint(version);
+        }
         changed.forEach((name, user) -> {
             out.bytes(name);
             out.u8(user.isPresent() ? 1 : 0);
@@ -226,7 +246,12 @@ public final class AclUsers {
         AclUsers users = new AclUsers();
         for (int left = in.count(); left > 0; left--) {
             Bytes name = in.bytes();
-            users.set(name, in.u8() == 1 ? Optional.of(AclUser.readFrom(in)) : Optional.empty());
+            int flag = in.u8();
+            if (flag == VERSION_ITEM) {
+                users.version = in.varint();
+            } else {
+                users.set(name, flag == 1 ? Optional.of(AclUser.readFrom(in)) : Optional.empty());
+            }
         }
         for (int left = in.count(); left > 0; left--) {
             users.configuredNames.add(in.bytes().copy());

@@ -10,6 +10,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Family;
@@ -143,8 +144,8 @@ final class Items {
             refusal = Errors.TOKEN_ROTATED;
         }
         Caller caller = reader.caller();
-        if (refusal == null && caller != null && keys.databases().isMain(database)) {
-            refusal = caller.refusal(keys.auxiliary().users(database), commands, item);
+        if (refusal == null && caller != null) {
+            refusal = refusalOf(caller, item, database);
         }
         if (refusal == null && isRestoring && !passesRestore(item)) {
             refusal = Errors.DATABASE_RESTORING;
@@ -168,6 +169,16 @@ final class Items {
         }
         keys.published().clear();
         return reply;
+    }
+
+    private @Nullable Reply refusalOf(Caller caller, ItemReader.Content item, int database) {
+        if (caller.hasMissedChangeOf(keys.auxiliary().databases().find(database))) {
+            return Errors.ACCESS_CHANGED;
+        }
+        AclUsers users = keys.auxiliary().users(database);
+        return caller.isSubjectTo(users, keys.databases().isMain(database))
+                ? caller.refusal(users, commands, item)
+                : null;
     }
 
     private boolean isRestoredSince(int database) {

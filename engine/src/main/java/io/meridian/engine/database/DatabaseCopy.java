@@ -16,6 +16,9 @@ import java.util.List;
  * @param messagesPerDay the daily quota of its queue; 0 if that of the nodes applies
  * @param users the names of the record's users, whose ACL changes a rotation clears
  * @param record opaque to the engine
+ * @param policyGeneration increases when the allow-list or the need for signatures may exclude more clients. Any but 0
+ *     needs feature level 4
+ * @param credentialGeneration increases with the former, and when a Kafka credential is deleted
  */
 public record DatabaseCopy(
         Bytes uuid,
@@ -24,12 +27,26 @@ public record DatabaseCopy(
         long memoryBytesMax,
         long messagesPerDay,
         List<Bytes> users,
-        Bytes record) {
+        Bytes record,
+        long policyGeneration,
+        long credentialGeneration) {
     private static final int OVERHEAD_BYTES = 200;
     private static final int USER_BYTES = 60;
 
     public DatabaseCopy {
         users = List.copyOf(users);
+    }
+
+    /** A copy whose access has never been narrowed. */
+    public DatabaseCopy(
+            Bytes uuid,
+            long revision,
+            long tokenGeneration,
+            long memoryBytesMax,
+            long messagesPerDay,
+            List<Bytes> users,
+            Bytes record) {
+        this(uuid, revision, tokenGeneration, memoryBytesMax, messagesPerDay, users, record, 0, 0);
     }
 
     /** Whether this copy may replace another: it is a later revision, and brings back no rotated token. */
@@ -45,11 +62,17 @@ public record DatabaseCopy(
      * Serializes the copy.
      *
      * <pre>
-     * copy = uuid:bytes revision:varint tokenGeneration:varint memoryBytesMax:i64 messagesPerDay:varint
+     * copy = [0 policyGeneration:varint credentialGeneration:varint]
+     *        uuid:bytes revision:varint tokenGeneration:varint memoryBytesMax:i64 messagesPerDay:varint
      *        count:varint user:bytes* record:bytes
      * </pre>
      */
     public void writeTo(ByteWriter out) {
+        if (credentialGeneration > 0) {
+            out.bytes(Bytes.EMPTY);
+            out.varint(policyGeneration);
+            out.varint(credentialGeneration);
+        }
         out.bytes(uuid);
         out.varint(revision);
         out.varint(tokenGeneration);
@@ -62,6 +85,13 @@ public record DatabaseCopy(
 
     public static DatabaseCopy readFrom(ByteReader in) {
         Bytes uuid = in.bytes().copy();
+        long policyGeneration = 0;
+        long credentialGeneration = 0;
+        if (uuid.isEmpty()) {
+            policyGeneration = in.varint();
+            credentialGeneration = in.varint();
+            uuid = in.bytes().copy();
+        }
         long revision = in.varint();
         long tokenGeneration = in.varint();
         long memoryBytesMax = in.i64();
@@ -77,6 +107,8 @@ public record DatabaseCopy(
                 memoryBytesMax,
                 messagesPerDay,
                 users,
-                in.bytes().copy());
+                in.bytes().copy(),
+                policyGeneration,
+                credentialGeneration);
     }
 }

@@ -2,8 +2,10 @@
 package io.meridian.engine.database;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.notify.Effects;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated steps by which a group opens and drops managed databases (ADR 0076). Each can be repeated, and none
@@ -22,6 +24,12 @@ public final class DatabaseSteps {
 
         /** Forgets what ACL commands have changed about some users. */
         void resetUsers(int database, List<Bytes> names);
+
+        /** The copy of a database's users; null in its main group, which has the original. */
+        @Nullable
+        AclUsers copyOfUsers(int database);
+
+        void replaceUsers(int database, AclUsers users);
 
         /** Whether a database has never stored anything here, had no requests counted, and never moved. */
         boolean isUnused(int database);
@@ -74,6 +82,23 @@ public final class DatabaseSteps {
             // A rotation has overtaken the batch.
             contents.resetUsers(database, own.users());
         }
+    }
+
+    /**
+     * Stores a copy of the main group's users in another group of the database, if it is later than the stored one.
+     *
+     * @return the version of a different copy that the group keeps instead; 0 if there is none
+     */
+    public long copyUsers(int database, AclUsers users) {
+        AclUsers own = contents.copyOfUsers(database);
+        if (own == null || contents.hasLeft(database) || databases.isDropped(database)) {
+            return 0;
+        }
+        if (users.version() > own.version()) {
+            contents.replaceUsers(database, users);
+            return 0;
+        }
+        return own.encoded().equals(users.encoded()) ? 0 : own.version();
     }
 
     private void put(int database, DatabaseCopy copy) {

@@ -13,14 +13,15 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.database.DatabaseCopy;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user of a command as the client's node knew it. The database's main group compares it with its own users,
- * because that node may have missed an ACL command. It consists of hashes, so its size is bounded. Needs feature level
- * 4.
+ * The user of a command as the client's node knew it. A group compares it with its own users and its copy of the
+ * database's record, because that node may have missed a change. It consists of hashes and counters, so its size is
+ * bounded. Needs feature level 4.
  *
  * @param name see {@link AclUsers#hashOfName}
  * @param createdIndex see {@link AclUser#createdIndex}
@@ -28,10 +29,22 @@ import org.jspecify.annotations.Nullable;
  * @param password the first 32 bits of the password's digest, plus 1; 0 if the client gave none
  * @param needsPassword whether the password must still be valid, as for a client that sends it with each request. As
  *     in Redis, a connection outlives its password
+ * @param usersVersion the {@link AclUsers#version} that the node knew
+ * @param generation the {@link DatabaseCopy#policyGeneration} that the node knew; for a Kafka credential, the
+ *     {@link DatabaseCopy#credentialGeneration}
+ * @param isCredential whether the user is a Kafka credential, which no ACL command affects
  */
-public record Caller(long name, long createdIndex, long rights, long password, boolean needsPassword) {
+public record Caller(
+        long name,
+        long createdIndex,
+        long rights,
+        long password,
+        boolean needsPassword,
+        long usersVersion,
+        long generation,
+        boolean isCredential) {
     /** How many numbers {@link #writeTo} writes. */
-    static final int VARINTS = 4;
+    static final int VARINTS = 6;
 
     /** The caller with these encoded rights. The password's digest is empty if the client gave none. */
     public static Caller of(Bytes name, long createdIndex, Bytes rights, String digest, boolean needsPassword) {
@@ -40,7 +53,21 @@ public record Caller(long name, long createdIndex, long rights, long password, b
                 createdIndex,
                 AclUsers.hashOfRights(rights),
                 digest.isEmpty() ? 0 : prefixOf(digest),
-                needsPassword);
+                needsPassword,
+                0,
+                0,
+                false);
+    }
+
+    /** The caller for a Kafka credential. */
+    public static Caller ofCredential(Bytes name, long generation) {
+        return new Caller(AclUsers.hashOfName(name), 0, 0, 0, false, 0, generation, true);
+    }
+
+    /** This caller, as a node knew it that had these versions of the users and the record. */
+    public Caller at(long knownVersion, long knownGeneration) {
+        return new Caller(
+                name, createdIndex, rights, password, needsPassword, knownVersion, knownGeneration, isCredential);
     }
 
     private static long prefixOf(String digest) {
@@ -54,7 +81,17 @@ public record Caller(long name, long createdIndex, long rights, long password, b
 
     /** This caller, refused too once its password is no longer valid. */
     public Caller needingPassword() {
-        return new Caller(name, createdIndex, rights, password, true);
+        return new Caller(name, createdIndex, rights, password, true, usersVersion, generation, isCredential);
+    }
+
+    /** Whether the node has admitted the client by a record that has since become stricter. */
+    public boolean hasMissedChangeOf(@Nullable DatabaseCopy copy) {
+        return copy != null && generation < (isCredential ? copy.credentialGeneration() : copy.policyGeneration());
+    }
+
+    /** Whether a group's users decide about this caller. A further group's copy does only if it is later than the node's. */
+    public boolean isSubjectTo(AclUsers users, boolean isMain) {
+        return !isCredential && (isMain || usersVersion < users.version());
     }
 
     /** The error if the users no longer allow this caller's write; null if they do. */
@@ -123,12 +160,18 @@ public record Caller(long name, long createdIndex, long rights, long password, b
         return null;
     }
 
-    /** Writes {@code name:varint createdIndex:varint rights:varint 2*password+needsPassword:varint}. */
+    /** Writes {@code name:varint createdIndex:varint rights:varint 2*password+needsPassword:varint usersVersion:varint 2*generation+isCredential:varint}. */
     void writeTo(ByteWriter out) {
         out.varint(name);
         out.varint(createdIndex);
         out.varint(rights);
         out.varint(login());
+        out.varint(usersVersion);
+        out.varint(access());
+    }
+
+    private long access() {
+        return 2 * generation + (isCredential ? 1 : 0);
     }
 
     private long login() {
@@ -141,14 +184,26 @@ public record Caller(long name, long createdIndex, long rights, long password, b
         long createdIndex = in.varint();
         long rights = in.varint();
         long login = in.varint();
+        long usersVersion = in.varint();
+        long access = in.varint();
         if (last != null
                 && last.name == name
                 && last.createdIndex == createdIndex
                 && last.rights == rights
-                && last.login() == login) {
+                && last.login() == login
+                && last.usersVersion == usersVersion
+                && last.access() == access) {
             return last;
         }
-        return new Caller(name, createdIndex, rights, login >>> 1, (login & 1) != 0);
+        return new Caller(
+                name,
+                createdIndex,
+                rights,
+                login >>> 1,
+                (login & 1) != 0,
+                usersVersion,
+                access >>> 1,
+                (access & 1) != 0);
     }
 
     /** The form in forwarded reads; empty for null. */

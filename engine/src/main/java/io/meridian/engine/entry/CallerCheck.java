@@ -2,7 +2,9 @@
 package io.meridian.engine.entry;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -27,8 +29,13 @@ public record CallerCheck(Caller caller, CommandTable commands, Args line, Query
 
     @Override
     public Reply on(KeyspaceView keys) {
+        if (caller.hasMissedChangeOf(keys.databases().find(keys.database()))) {
+            return Errors.ACCESS_CHANGED;
+        }
         KeyOwnership partial = keys.partialOwnership();
-        Reply refusal = partial == null || partial.isMain() ? caller.refusal(keys.users(), commands, line) : null;
+        boolean isMain = partial == null || partial.isMain();
+        AclUsers users = isMain ? keys.users() : keys.copyOfUsers();
+        Reply refusal = caller.isSubjectTo(users, isMain) ? caller.refusal(users, commands, line) : null;
         return refusal != null ? refusal : query.on(keys);
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tokenGeneration that of the client's token, see {@link TokenCheck}; {@link #NONE} if no rotation affects it
  * @param signedSeconds the creation time of the request's signature; {@link #NONE} if it had none
- * @param caller null below feature level 4, and for a user whom no ACL command affects
+ * @param caller null below feature level 4
  * @param restoreStamp the write is refused unless its database has this {@link #restoreStampOf}; {@link #NONE} for no
  *     such condition. It needs feature level 4, and only replayed lost writes have one, which have no caller
  */

@@ -48,6 +48,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group's replicated state other than keys.
@@ -215,12 +216,15 @@ public final class AuxiliaryState {
      * @param signatures whether to drop the used signatures
      */
     void drop(int database, boolean mainOnly, boolean shared, boolean signatures) {
+        // Users with a version stay as a copy while the group serves any keys.
+        if (mainOnly
+                && users.containsKey(database)
+                && (shared || users(database).version() == 0)) {
+            users(database).release();
+            users.remove(database);
+            changedUsers.add(database);
+        }
         if (mainOnly) {
-            AclUsers removed = users.remove(database);
-            if (removed != null) {
-                removed.release();
-                changedUsers.add(database);
-            }
             usages.remove(database);
             queueUsages.remove(database);
             topicUsages.remove(database);
@@ -259,6 +263,16 @@ public final class AuxiliaryState {
                 if (users.containsKey(database)) {
                     names.forEach(usersToChange(database)::reset);
                 }
+            }
+
+            @Override
+            public @Nullable AclUsers copyOfUsers(int database) {
+                return keys.databases().isMain(database) ? null : users(database);
+            }
+
+            @Override
+            public void replaceUsers(int database, AclUsers copy) {
+                users(database, copy);
             }
 
             @Override

@@ -208,6 +208,9 @@ public interface KeyspaceView {
     /** The database's ACL user changes on top of the configuration, for reading only. */
     AclUsers users();
 
+    /** The copy of them that a further group of a split database has, for reading only. */
+    AclUsers copyOfUsers();
+
     /** The database's usage counters, for reading only. */
     UsageByDay usage();
 

@@ -37,6 +37,7 @@ import java.util.Queue;
  *       | 25 nonces                                    as in a snapshot, but added to the existing ones
  *       | 26 the last import                           see ImportProgress
  *       | 27 epoch:i64 nonces                          like 25, from a group that stays the main one
+ *       | 28 users                                   a copy, for a group that does not become the main one
  * </pre>
  */
 final class MovedBatch {
@@ -54,6 +55,7 @@ final class MovedBatch {
     static final int MORE_NONCES = 25;
     static final int IMPORT = 26;
     static final int MAIN_NONCES = 27;
+    static final int COPY_OF_USERS = 28;
     static final int RECORD = 6;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
@@ -94,6 +96,9 @@ final class MovedBatch {
                 }
                 case SCRIPTS -> keys.auxiliary().scriptsToChange(database).replace(in);
                 case USERS -> keys.auxiliary().users(database, AclUsers.readFrom(in));
+                case COPY_OF_USERS -> {
+                    var _ = keys.auxiliary().databaseSteps(keys).copyUsers(database, AclUsers.readFrom(in));
+                }
                 case USAGE -> keys.auxiliary().usage(database, UsageByDay.readFrom(in));
                 case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
                 case MORE_NONCES ->

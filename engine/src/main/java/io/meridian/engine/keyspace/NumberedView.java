@@ -268,6 +268,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
+    public AclUsers copyOfUsers() {
+        return keys.auxiliary().users(database);
+    }
+
+    @Override
     public AclUsers users() {
         requireMain();
         return keys.auxiliary().users(database);

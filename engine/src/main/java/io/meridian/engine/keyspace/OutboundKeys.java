@@ -306,6 +306,8 @@ public final class OutboundKeys {
                 // It has ended, because an active import prevents the switch.
                 batch.add(MovedBatch.IMPORT, new ImportProgress(last.id(), last.commands(), 0)::writeTo);
             }
+        } else if (hasLevel4 && auxiliary.users(database).version() > 0) {
+            batch.add(MovedBatch.COPY_OF_USERS, auxiliary.users(database).copy()::writeTo);
         }
         KeyOwnership own = auxiliary.ownerships().partial(database);
         if (movesMain() || (hasLevel4 && own != null && !own.group().equals(from.main()))) {

@@ -10,6 +10,8 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUser;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.CallerCheck;
 import io.meridian.engine.entry.CommandBatch;
@@ -17,6 +19,7 @@ import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.catalog.CatalogCommands;
 import io.meridian.engine.testing.Batches;
 import io.meridian.engine.testing.Golden;
 import java.util.List;
@@ -126,8 +129,31 @@ class CallerTest {
     }
 
     @Test
+    void aStricterRecordRefusesOnlyTheCallersThatItMayExclude() {
+        Caller user = Caller.of(BOB, 0, Bytes.EMPTY, DIGEST, false);
+
+        update(3, 0, 1);
+        assertThat(write(Caller.ofCredential(BOB, 0), "SET k v")).isEqualTo(Errors.ACCESS_CHANGED);
+        assertThat(write(Caller.ofCredential(BOB, 1), "SET k v")).isEqualTo(Reply.OK);
+        assertThat(write(user, "SET k v")).isEqualTo(Reply.OK);
+
+        update(4, 1, 2);
+        assertThat(write(user, "SET k v")).isEqualTo(Errors.ACCESS_CHANGED);
+        assertThat(read(user, "GET k")).isEqualTo(Errors.ACCESS_CHANGED);
+        assertThat(write(user.at(0, 1), "SET k v")).isEqualTo(Reply.OK);
+    }
+
+    private void update(long revision, long policy, long credentials) {
+        DatabaseCopy copy = new DatabaseCopy(
+                Bytes.of("uuid"), revision, 0, Long.MAX_VALUE, 0, List.of(), Bytes.EMPTY, policy, credentials);
+        Reply reply =
+                apply(batch -> Batches.write(batch, OpenDatabases.SYSTEM_ID, 0, CatalogCommands.updateLine(0, copy)));
+        assertThat(reply).isNotInstanceOf(Reply.Failure.class);
+    }
+
+    @Test
     void theCallerIsLoggedFromLevelFour() {
-        Caller caller = Caller.of(BOB, 7, Bytes.of("rights"), DIGEST, true);
+        Caller caller = Caller.of(BOB, 7, Bytes.of("rights"), DIGEST, true).at(5, 3);
         CommandBatch batch = entries.batch();
         batch.provenance(new Provenance(2, 1_798_609_200, caller));
         Batches.write(batch, 0, 0, Args.of("INCR", "n"));

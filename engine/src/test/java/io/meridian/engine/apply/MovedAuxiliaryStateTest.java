@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUser;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.NonceTable.Verdict;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.acl.SignatureCommands;
+import io.meridian.engine.family.catalog.UserCopyCommands;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.keyspace.OutboundKeys;
@@ -19,9 +26,10 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.Batches;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Used signatures and the last import follow the keys of a split database. */
+/** Used signatures, users and the last import follow the keys of a split database. */
 class MovedAuxiliaryStateTest {
     private static final long NOW_SECONDS = 1_000;
 
@@ -46,6 +54,38 @@ class MovedAuxiliaryStateTest {
             Batches.write(batch, 0, 0, line);
             return Entries.apply(state, entries.clockOffset(NOW_SECONDS * 1_000, 0, batch), null, batch)
                     .getFirst();
+        }
+
+        Reply write(Caller caller, String key) {
+            CommandBatch batch = entries.batch();
+            batch.provenance(new Provenance(Provenance.NONE, Provenance.NONE, caller));
+            Batches.write(batch, 0, 0, Args.of("SET", key, "v"));
+            return Entries.apply(state, entries.clockOffset(NOW_SECONDS * 1_000, 0, batch), null, batch)
+                    .getFirst();
+        }
+
+        AclUsers users() {
+            return state.users().getOrDefault(0, AclUsers.NONE);
+        }
+
+        /** Creates a user, and returns it as a node knows it that misses all later changes. */
+        Caller create(String user) {
+            assertThat(write(Args.of("ACL", "SETUSER", user, "on", "~*", "+set")))
+                    .isEqualTo(Reply.OK);
+            Bytes bytes = Bytes.of(user);
+            AclUser created = users().find(bytes, Map.of()).orElseThrow();
+            return Caller.of(
+                            bytes, created.createdIndex(), created.rights(bytes).encoded(), "", false)
+                    .at(users().version(), 0);
+        }
+
+        /** Returns the version of a copy that the group keeps instead. */
+        long copy(AclUsers users) {
+            CommandBatch batch = entries.batch();
+            Batches.write(batch, OpenDatabases.SYSTEM_ID, 0, UserCopyCommands.copyLine(0, users.encoded()));
+            Reply reply = Entries.apply(state, entries.clockOffset(NOW_SECONDS * 1_000, 0, batch), null, batch)
+                    .getFirst();
+            return UserCopyCommands.Copied.of(reply).keptVersion();
         }
 
         Verdict claim(long createdSeconds, long fingerprint, long nowSeconds) {
@@ -109,6 +149,43 @@ class MovedAuxiliaryStateTest {
         outbound.close();
         layout = to;
         tidy();
+    }
+
+    @Test
+    void aUserThatWasDeletedBeforeAMoveIsRefusedInEveryGroup() {
+        Caller kept = us.create("ada");
+        Caller deleted = us.create("bob");
+        us.write(Args.of("ACL", "DELUSER", "bob"));
+
+        move("a:", us, eu);
+        assertThat(eu.write(deleted, "a:k")).isEqualTo(Errors.USER_REVOKED);
+        assertThat(eu.write(kept, "a:k")).isEqualTo(Reply.OK);
+        assertThat(eu.write(us.create("newer-than-the-copy"), "a:k")).isEqualTo(Reply.OK);
+
+        move("a:", eu, ap);
+        assertThat(ap.write(deleted, "a:k")).isEqualTo(Errors.USER_REVOKED);
+        assertThat(eu.users().isEmpty()).isTrue();
+
+        move("b:", us, eu);
+        move("b:c:", eu, us);
+        move("", us, ap);
+        assertThat(us.write(deleted, "b:c:k")).isEqualTo(Errors.USER_REVOKED);
+    }
+
+    @Test
+    void aCopyOfUsersFromALostHistoryIsReplacedAfterARaise() {
+        Caller deleted = us.create("bob");
+        move("a:", us, eu);
+        AclUsers lost = us.users().copy();
+        lost.raiseVersionAbove(9);
+        assertThat(List.of(eu.copy(lost), eu.copy(lost), us.copy(lost))).containsOnly(0L);
+        us.write(Args.of("ACL", "DELUSER", "bob"));
+
+        assertThat(eu.copy(us.users())).isEqualTo(10);
+        us.write(UserCopyCommands.raiseLine(10));
+
+        assertThat(eu.copy(us.users())).isZero();
+        assertThat(eu.write(deleted, "a:k")).isEqualTo(Errors.USER_REVOKED);
     }
 
     @Test

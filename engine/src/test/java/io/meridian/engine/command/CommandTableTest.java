@@ -104,6 +104,8 @@ class CommandTableTest {
                         "MERIDIAN|QUEUE-REMOVE",
                         "MERIDIAN|RECORD-RELEASE",
                         "MERIDIAN|TOPIC-REMOVE",
+                        "MERIDIAN|USERS-COPY",
+                        "MERIDIAN|USERS-RAISE",
                         "MERIDIAN|DATABASE-DROP",
                         "MERIDIAN|DATABASE-UPDATE",
                         "MERIDIAN|RESTORE-CANCEL",

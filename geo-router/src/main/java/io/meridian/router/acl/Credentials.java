@@ -321,6 +321,7 @@ public final class Credentials {
                 !all.isKnown(),
                 mayBeUnverified && !all.isKnown(),
                 user.createdIndex(),
+                all.changed().version(),
                 digest,
                 version,
                 level.or(() -> levelOf(user)),

@@ -7,10 +7,10 @@ import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.KafkaCredentialRecord;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a credential grants: access to one database as one user.
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param isUnverified whether the users were also unknown when the client authenticated; its password is checked
  *     again once they are known
  * @param born distinguishes successive users of the same name, see {@link io.meridian.engine.acl.AclUser}
+ * @param usersVersion the replicated version of the users, see {@link io.meridian.engine.acl.AclUsers#version}
  * @param digest the digest of the password that was used; empty if there was none
  * @param version the version of the database's users and settings at the time of the lookup
  * @param level the user's own consistency level, which overrides the database's defaults
@@ -37,6 +38,7 @@ public record Access(
         boolean isProvisional,
         boolean isUnverified,
         long born,
+        long usersVersion,
         String digest,
         Version version,
         Optional<Consistency> level,
@@ -64,6 +66,7 @@ public record Access(
                 isProvisional,
                 isUnverified,
                 born,
+                usersVersion,
                 digest,
                 version,
                 level,
@@ -80,17 +83,19 @@ public record Access(
     }
 
     /**
-     * The user as its group checks it; null for a Kafka credential, which no ACL command affects.
+     * The user as its group checks it.
      *
      * @param needsPassword see {@link Caller#needsPassword}
      */
-    public @Nullable Caller caller(boolean needsPassword) {
+    public Caller caller(boolean needsPassword) {
+        DatabaseRecord record = definition.record().orElse(DatabaseRecord.getDefaultInstance());
         for (KafkaCredentialRecord credential : definition.kafkaCredentials()) {
             if (credential.getUser().equals(user)) {
-                return null;
+                return Caller.ofCredential(Bytes.of(user), record.getCredentialGeneration());
             }
         }
-        return Caller.of(Bytes.of(user), born, rights, digest, needsPassword);
+        return Caller.of(Bytes.of(user), born, rights, digest, needsPassword)
+                .at(usersVersion, record.getPolicyGeneration());
     }
 
     /** The database's name. */

@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -106,6 +108,19 @@ public final class FailoverSafety {
     public CompletableFuture<?> ask(Duration timeout) {
         FailoverSafety next = undecidedSwitch().orElse(this);
         return next.ask(timeout, next::isDecided);
+    }
+
+    /** Asks until the risk is decided, or {@link System#nanoTime} has reached the deadline. It blocks. */
+    public void await(long deadlineNanos) throws InterruptedException {
+        for (boolean isRetry = false; !isDecided() && deadlineNanos - System.nanoTime() > 0; isRetry = true) {
+            if (isRetry) {
+                reader.pause(RETRY_MILLIS);
+            }
+            long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+            CountDownLatch ended = new CountDownLatch(1);
+            var _ = ask(Duration.ofNanos(leftNanos)).thenRun(ended::countDown);
+            var _ = ended.await(leftNanos, TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Like {@link #ask}, but waits for all of them even if the entry is safe. */

@@ -29,6 +29,15 @@ public final class InternalReader {
         this.peers = peers;
     }
 
+    /** Creates a proposer for the node's own commands to the same groups. */
+    InternalProposer newProposer() {
+        return new InternalProposer(context, routeTable, peers);
+    }
+
+    void pause(long millis) throws InterruptedException {
+        context.environment().sleep(millis);
+    }
+
     /** The topology that the routes follow. */
     public Topology topology() {
         return context.topology();

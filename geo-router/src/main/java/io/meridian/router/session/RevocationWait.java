@@ -6,38 +6,54 @@ import io.meridian.engine.Reply;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.SessionWaits;
 import io.meridian.router.route.FailoverSafety;
+import io.meridian.router.route.UserCopies;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the reply to a revocation until a failover could no longer undo it. Confined to the event loop. */
+/** Holds the reply to a revocation until all groups of its database have it, and a failover could no longer undo it. Confined to the event loop. */
 final class RevocationWait implements SessionWaits.Wait {
     private final Loop loop;
     private final SessionWaits waits;
     private final FailoverSafety safety;
+    private final CompletableFuture<Optional<String>> copies;
     private final Consumer<Optional<Reply.Failure>> then;
     private @Nullable Future<?> timer;
     private boolean isDone;
 
-    /** @param then runs once, also if the client disconnects, with the error for a revocation that is not yet safe */
-    RevocationWait(Loop loop, SessionWaits waits, FailoverSafety safety, Consumer<Optional<Reply.Failure>> then) {
+    /**
+     * @param copies see {@link UserCopies#start}
+     * @param then runs once, also if the client disconnects, with the error for a revocation that is not yet safe
+     */
+    RevocationWait(
+            Loop loop,
+            SessionWaits waits,
+            FailoverSafety safety,
+            CompletableFuture<Optional<String>> copies,
+            Consumer<Optional<Reply.Failure>> then) {
         this.loop = loop;
         this.waits = waits;
         this.safety = safety;
+        this.copies = copies;
         this.then = then;
     }
 
     /** @param timeoutMillis 0 to decide without asking any replica */
     void start(long timeoutMillis) {
-        if (timeoutMillis == 0 || safety.isDecided()) {
+        if (timeoutMillis == 0 || (safety.isDecided() && copies.isDone())) {
             finish();
             return;
         }
         waits.add(this);
         timer = loop.scheduleCancellable(this::finish, timeoutMillis);
-        ask(Duration.ofMillis(timeoutMillis));
+        if (safety.isDecided()) {
+            finishAfterCopies();
+        } else {
+            ask(Duration.ofMillis(timeoutMillis));
+        }
     }
 
     private void ask(Duration timeout) {
@@ -47,11 +63,25 @@ final class RevocationWait implements SessionWaits.Wait {
         var _ = safety.ask(timeout)
                 .thenRun(() -> loop.run(() -> {
                     if (safety.isDecided()) {
-                        finish();
+                        finishAfterCopies();
                     } else {
                         loop.schedule(() -> ask(timeout), FailoverSafety.RETRY_MILLIS);
                     }
                 }));
+    }
+
+    private void finishAfterCopies() {
+        if (copies.isDone()) {
+            finish();
+        } else {
+            var _ = copies.whenComplete((_, _) -> loop.run(this::finish));
+        }
+    }
+
+    private Optional<String> riskOfCopies() {
+        return copies.state() == Future.State.SUCCESS
+                ? copies.resultNow()
+                : Optional.of(UserCopies.incomplete("not all groups have answered"));
     }
 
     private void finish() {
@@ -63,7 +93,7 @@ final class RevocationWait implements SessionWaits.Wait {
             timer.cancel(false);
         }
         waits.remove(this);
-        then.accept(safety.risk().map(FailureKind.UNKNOWN::failure));
+        then.accept(safety.risk().or(this::riskOfCopies).map(FailureKind.UNKNOWN::failure));
     }
 
     @Override

@@ -359,7 +359,7 @@ public final class Transactions implements Session.TransactionControl, Routing.T
                     queued,
                     bytes,
                     heapBytes,
-                    queued.changesRights() ? writes.confirming(sink, queued::withUnconfirmed) : sink);
+                    queued.changesRights() ? writes.confirming(sink, true, queued::withUnconfirmed) : sink);
         } else {
             // Watched versions must be compared with the newest state, as they would be in a log entry.
             reads.accept(asQuery, transaction, queued, heapBytes, route, !watchedKeys.watches.isEmpty(), sink);

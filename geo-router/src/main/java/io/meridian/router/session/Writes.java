@@ -4,6 +4,7 @@ package io.meridian.router.session;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CallerCheck;
 import io.meridian.engine.entry.Provenance;
@@ -31,8 +32,10 @@ import io.meridian.router.route.FailoverSafety;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalReader;
 import io.meridian.router.route.Routing;
+import io.meridian.router.route.UserCopies;
 import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.tracking.TrackedKeys;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.ObjLongConsumer;
@@ -110,7 +113,8 @@ public final class Writes implements BatchClient {
         context.checkSizes(write.spec(), args);
         ReplySink wrapped = pubSub.beforeWrite(write.spec(), login.databaseId(), args, sink);
         if (action instanceof Command.Revocation) {
-            wrapped = confirming(suspending(wrapped), (_, unsafe) -> unsafe);
+            wrapped = confirming(
+                    suspending(wrapped), write.spec().has(Flag.NEEDS_CONFIGURED_USERS), (_, unsafe) -> unsafe);
         }
         wrote(proposalBuffer()
                 .write(this, wrapped, login.databaseId(), clientState.selected(), write.spec(), args, true));
@@ -123,10 +127,11 @@ public final class Writes implements BatchClient {
      *
      * @param unconfirmed builds the reply if that is not confirmed in time, from the group's reply and the error
      */
-    ReplySink confirming(ReplySink sink, BiFunction<Reply, Reply.Failure, Reply> unconfirmed) {
+    ReplySink confirming(ReplySink sink, boolean changesUsers, BiFunction<Reply, Reply.Failure, Reply> unconfirmed) {
         GroupRoute route = routing.current();
         long epoch = route.epoch();
         Layout layout = routing.layout().layout();
+        int database = login.databaseId();
         return reply -> {
             if (reply instanceof Reply.Failure || reply.equals(Reply.NIL_ARRAY)) {
                 sink.reply(reply);
@@ -136,7 +141,10 @@ public final class Writes implements BatchClient {
             long waitMillis = waits.effectiveTimeoutMillis(
                     Math.min(FailoverSafety.WAIT_MAX.toMillis(), context.requestTimeoutMillis()));
             order.deferred();
-            new RevocationWait(loop, waits, FailoverSafety.of(reader, entry, layout), unsafe -> {
+            CompletableFuture<Optional<String>> copies = changesUsers
+                    ? UserCopies.start(reader, database, route, writtenIndex)
+                    : CompletableFuture.completedFuture(Optional.empty());
+            new RevocationWait(loop, waits, FailoverSafety.of(reader, entry, layout), copies, unsafe -> {
                         order.deferredEnded();
                         sink.reply(unsafe.map(error -> unconfirmed.apply(reply, error))
                                 .orElse(reply));

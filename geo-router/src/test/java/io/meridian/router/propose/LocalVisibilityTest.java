@@ -9,6 +9,9 @@ import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.RemoteLeaderFixture;
 import io.meridian.router.testing.Topologies;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,10 +156,24 @@ class LocalVisibilityTest extends RemoteLeaderFixture {
         time.settle();
         replica.timeOutWaits(LOCAL_WAIT_MILLIS);
         time.settle();
+        // The replica may have missed a split of the database, so the node asks the leader. It has never moved.
+        await(() -> !leaderReads.isEmpty());
+        leaderReads.getFirst().answer("\0\0", 7);
+    }
+
+    /** Runs the event loop until another thread has done its part. */
+    private void await(BooleanSupplier condition) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!condition.getAsBoolean()) {
+            assertThat(deadlineNanos - System.nanoTime()).isPositive();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            time.settle();
+        }
     }
 
     private void revoke(String lines, Reply answer) {
         changeElsewhere(lines, answer);
+        await(() -> !replies.isEmpty());
         assertThat(replies).containsExactly(answer.toString());
     }
 
@@ -195,7 +212,7 @@ class LocalVisibilityTest extends RemoteLeaderFixture {
         assertThat(replies).isEmpty();
 
         replica.release();
-        time.settle();
+        await(() -> !replies.isEmpty());
 
         assertThat(replies).singleElement().asString().contains("OK", "NOPERM");
     }

@@ -17,6 +17,7 @@ import io.meridian.router.route.Peers;
 import io.meridian.router.token.SessionToken;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A session on a node with a replica, and a remote leader whose answers the test supplies. */
@@ -26,7 +27,7 @@ public abstract class RemoteLeaderFixture {
 
     public final ManualTime time = new ManualTime();
     public final EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
-    public final List<LeaderRead> leaderReads = new ArrayList<>();
+    public final List<LeaderRead> leaderReads = new CopyOnWriteArrayList<>();
     // The batches that the remote leader has received, for the test to answer.
     public final List<Peers.ForwardCompletion> written = new ArrayList<>();
     public long writtenEpoch;

@@ -141,9 +141,16 @@ public final class CredentialEndpoints {
         DatabaseRecord database = lookup.visibleTo(call).stream()
                 .filter(candidate -> namedIn(candidate, call).isPresent())
                 .findFirst()
-                .orElseThrow(() -> call.missing("Kafka credential"));
+                .orElse(null);
+        if (database == null) {
+            // This may repeat a deletion whose outcome was unknown, and a 404 confirms it.
+            lookup.visibleTo(call).stream()
+                    .filter(candidate -> candidate.getCredentialGeneration() > candidate.getPolicyGeneration())
+                    .forEach(databases::confirmExclusions);
+            throw call.missing("Kafka credential");
+        }
         KafkaCredentialRecord credential = namedIn(database, call).orElseThrow();
-        var _ = databases.update(
+        DatabaseRecord updated = databases.update(
                 database.getUuid(),
                 before -> {
                     requireSameOwner(call, database, before);
@@ -165,6 +172,7 @@ public final class CredentialEndpoints {
                 });
         // Otherwise a failover could bring the credential back.
         store.confirm(seen);
+        databases.confirmExclusions(updated);
     }
 
     private static Optional<KafkaCredentialRecord> namedIn(DatabaseRecord database, ApiCall call) {

@@ -126,6 +126,7 @@ public final class DatabaseChanges {
                 batch -> rest.get().accept(batch));
         if (mayRevoke.get()) {
             directory.store().confirm(seen);
+            databases.confirmExclusions(updated);
         }
         return updated;
     }

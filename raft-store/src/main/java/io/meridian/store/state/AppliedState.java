@@ -478,13 +478,14 @@ public final class AppliedState {
     private void publishApplied(long index) {
         agreedClock.record(index, state.aheadMillis());
         users = state.users();
+        // Before the index, so that a thread which sees an index also sees the moves up to it.
+        residences = state.ownerships();
         lastMillis = state.epochMillis();
         appliedIndex = index;
         incarnation = state.incarnation();
         memory.publish(state);
         removalCounts = state.removalCounts();
         groupLevel = state.featureLevel();
-        residences = state.ownerships();
     }
 
     /**

@@ -4,6 +4,7 @@ package io.meridian.control.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.router.acl.SigningKey;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
@@ -125,6 +126,93 @@ final class PartitionedAccessIT {
                     "the allowed write is applied",
                     () -> owner.run("GET granted").equals("1"));
             assertThat(owner.run("MGET deleted limited web")).isEqualTo("[(nil), (nil), (nil)]");
+        }
+    }
+
+    @Test
+    void theFurtherGroupsOfASplitDatabaseRefuseARevokedUser() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.threeRegions(1), folder);
+                Operator operator = new Operator(cluster);
+                Client owner = cluster.client("us-1");
+                Client early = cluster.client("eu-1");
+                Client deleted = cluster.client("eu-1");
+                Client limited = cluster.client("eu-1");
+                Client kept = cluster.client("eu-1")) {
+            Map.of("early", early, "deleted", deleted, "limited", limited, "kept", kept)
+                    .forEach((user, client) -> {
+                        assertThat(owner.run("ACL SETUSER " + user + " on >secret ~* +set +get"))
+                                .isEqualTo("OK");
+                        Await.until(
+                                "the user is known",
+                                () -> client.run("AUTH default/" + user + " secret")
+                                        .equals("OK"));
+                    });
+            operator.runUntilDone("ap-1", "place-prefix?name=default&prefix=ap:&to=ap");
+            Await.until("the prefix is served", () -> early.run("SET ap:k v").equals("OK"));
+            cluster.cut("eu", "us");
+
+            assertThat(owner.pipeline(List.of("ACL DELUSER deleted", "MULTI", "ACL SETUSER limited -set", "EXEC")))
+                    .containsExactly("1", "OK", "QUEUED", "[OK]");
+
+            assertThat(deleted.run("SET ap:deleted 1")).startsWith("-WRONGPASS");
+            assertThat(limited.run("SET ap:limited 1")).startsWith("-TRYAGAIN the user's permissions");
+            assertThat(kept.run("SET ap:kept 1")).isEqualTo("OK");
+
+            // A group that does not answer may still accept the user.
+            cluster.endCuts();
+            cluster.kill("ap-1");
+            assertThat(owner.run("ACL DELUSER early")).startsWith("-UNKNOWN");
+            cluster.start("ap-1");
+            Await.until(
+                    "the repetition confirms it",
+                    () -> owner.run("ACL DELUSER early").equals("0"));
+        }
+    }
+
+    @Test
+    void aDeletedKafkaCredentialAndAnExcludedAddressAreRefusedAtANodeThatHasMissedThat() throws Exception {
+        ClusterPlan plan =
+                ClusterPlan.threeRegions(1).with(ManagementClient.SETTINGS).withKafka();
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            Tenants tenants = new Tenants(cluster);
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+            // Node eu-1 has no replica of this database, and reaches its group but not the metadata group.
+            Tenant tenant = tenants.create("ap-1", Tenants.draft("shop", "us").setOwner("alice"));
+            JsonNode credential = alice.post(
+                            "/v2/kafka/credential",
+                            "{'credential_name':'c','cluster_id':'%s','topic':'*','permissions':'ALL'}"
+                                    .formatted(tenant.uuid()))
+                    .ok();
+            String login = credential.get("username").asText() + ":"
+                    + credential.get("password").asText();
+            ManagementClient producer = new ManagementClient(
+                    cluster.restUrl("eu-1"),
+                    Map.of(
+                            "Authorization",
+                            "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8))));
+            Await.until(
+                    "the credential works", () -> producer.get("/produce/t/a").status() == 200);
+            try (Client client = tenants.client("eu-1", tenant)) {
+                assertThat(client.run("SET k v")).isEqualTo("OK");
+                cluster.cut("ap", "eu");
+
+                alice.delete("/v2/kafka/credential/"
+                                + credential.get("credential_id").asText())
+                        .ok();
+
+                assertThat(producer.get("/produce/t/b").status()).isEqualTo(503);
+                assertThat(client.run("SET k w")).isEqualTo("OK");
+
+                alice.post("/v2/redis/update-allowlist/" + tenant.uuid(), "{'allowed_ips':['192.0.2.1']}")
+                        .ok();
+
+                assertThat(client.run("SET k x")).startsWith("-TRYAGAIN the database's access rules");
+            }
+            alice.post("/v2/redis/update-allowlist/" + tenant.uuid(), "{'allowed_ips':null}")
+                    .ok();
+            cluster.endCuts();
+            ManagementClient caughtUp = rest(cluster, "eu-1", tenant.token());
+            Await.until("the node has caught up", () -> caughtUp.get("/set/k/y").status() == 200);
         }
     }
 

@@ -33,6 +33,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.Replay;
+import io.meridian.engine.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -165,6 +166,7 @@ public final class AclCommands {
             return (Command.Revocation) (keys, at) -> {
                 AclUser before = keys.users().find(name, configured).orElseGet(() -> AclUser.NEW.createdAt(at.index()));
                 keys.usersToChange().put(name, before.with(rules).withScramKeys(scramKeys), configured);
+                raiseVersion(keys);
                 return Reply.OK;
             };
         }
@@ -181,8 +183,15 @@ public final class AclCommands {
             for (Bytes name : names) {
                 removed += keys.usersToChange().remove(name, configured) ? 1 : 0;
             }
+            raiseVersion(keys);
             return Reply.Int.of(removed);
         };
+    }
+
+    private static void raiseVersion(Keyspace keys) {
+        if (keys.featureLevel() >= FeatureLevels.LEVEL_4) {
+            keys.usersToChange().raiseVersionAbove(0);
+        }
     }
 
     private static Query get(Args args) {

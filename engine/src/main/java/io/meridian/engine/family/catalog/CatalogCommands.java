@@ -47,7 +47,7 @@ public final class CatalogCommands {
     /** The commands that delete a database or its tokens are flagged as removals, so that they run on a full disk. */
     private static final Flag[] REMOVAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, REMOVES};
 
-    public static final List<Command> ALL = Stream.<Command>of(
+    private static final List<Command> OF_LEVEL_3 = Stream.<Command>of(
                     MERIDIAN.write("MERIDIAN|RECORD-WRITE", -6, NONE, SINCE, args -> write(args, false), INTERNAL)
                             .onReplay(Replay.IGNORED),
                     MERIDIAN.write("MERIDIAN|RECORD-RELEASE", -6, NONE, SINCE, args -> write(args, true), REMOVAL)
@@ -63,6 +63,9 @@ public final class CatalogCommands {
                     MERIDIAN.read("MERIDIAN|DATABASE-LIST", 3, NONE, SINCE, CatalogCommands::list, INTERNAL))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
             .toList();
+
+    public static final List<Command> ALL =
+            Stream.concat(OF_LEVEL_3.stream(), UserCopyCommands.ALL.stream()).toList();
 
     private CatalogCommands() {}
 
@@ -159,6 +162,9 @@ public final class CatalogCommands {
         } catch (CorruptBytesException _) {
             throw Errors.syntax();
         }
+        if (copy.credentialGeneration() > 0) {
+            args.requireLevel(FeatureLevels.LEVEL_4);
+        }
         return (keys, _) -> {
             keys.databaseSteps().open(id, copy);
             return DatabaseStatus.of(keys, id).toReply();
@@ -193,7 +199,7 @@ public final class CatalogCommands {
         return keys -> DatabaseListing.page(keys.databases(), from);
     }
 
-    private static int idAt(Args args) {
+    static int idAt(Args args) {
         long id = args.longAt(2);
         if (id < 0 || id >= DatabaseMap.IDS_MAX || id == OpenDatabases.SYSTEM_ID) {
             throw new CommandException("ERR no database can have the id " + id);
