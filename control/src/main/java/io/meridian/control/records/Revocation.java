@@ -32,7 +32,7 @@ public final class Revocation {
     public void confirm() {
         long waitNanos = Math.min(groups.deadlineNanos() - System.nanoTime(), FailoverSafety.WAIT_MAX.toNanos());
         try {
-            safety.await(System.nanoTime() + waitNanos);
+            safety.await(waitNanos);
         } catch (InterruptedException _) {
             throw ControlException.interrupted(Kind.UNKNOWN);
         }

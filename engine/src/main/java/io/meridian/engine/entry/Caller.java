@@ -89,7 +89,7 @@ public record Caller(
         return copy != null && generation < (isCredential ? copy.credentialGeneration() : copy.policyGeneration());
     }
 
-    /** Whether a group's users decide about this caller. A further group's copy does only if it is later than the node's. */
+    /** Whether a group's users apply to this caller. A copy does only if it is later than what the node knew. */
     public boolean isSubjectTo(AclUsers users, boolean isMain) {
         return !isCredential && (isMain || usersVersion < users.version());
     }
@@ -160,7 +160,7 @@ public record Caller(
         return null;
     }
 
-    /** Writes {@code name:varint createdIndex:varint rights:varint 2*password+needsPassword:varint usersVersion:varint 2*generation+isCredential:varint}. */
+    /** Writes the varints {@code name createdIndex rights 2*password+needsPassword usersVersion access}. */
     void writeTo(ByteWriter out) {
         out.varint(name);
         out.varint(createdIndex);

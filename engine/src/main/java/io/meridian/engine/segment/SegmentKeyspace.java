@@ -5,8 +5,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.HiddenKeyspace;
 
 /**
- * A database's hidden keys, with what else its topics need. A query may call only {@link #epochFloor}, {@link #featureLevel} and
- * {@link #isSplit}.
+ * A database's hidden keys, with what else its topics need. A query may call only {@link #epochFloor},
+ * {@link #featureLevel} and {@link #isSplit}.
  */
 public interface SegmentKeyspace extends HiddenKeyspace {
     /** Has the store write a batch at the end of a segment. Only a savepoint undoes this. */

@@ -110,13 +110,14 @@ public final class FailoverSafety {
         return next.ask(timeout, next::isDecided);
     }
 
-    /** Asks until the risk is decided, or {@link System#nanoTime} has reached the deadline. It blocks. */
-    public void await(long deadlineNanos) throws InterruptedException {
-        for (boolean isRetry = false; !isDecided() && deadlineNanos - System.nanoTime() > 0; isRetry = true) {
+    /** Asks until the risk is decided, or the time is up. It blocks. */
+    public void await(long timeoutNanos) throws InterruptedException {
+        long deadlineNanos = reader.nanos() + timeoutNanos;
+        for (boolean isRetry = false; !isDecided() && deadlineNanos - reader.nanos() > 0; isRetry = true) {
             if (isRetry) {
                 reader.pause(RETRY_MILLIS);
             }
-            long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+            long leftNanos = Math.max(0, deadlineNanos - reader.nanos());
             CountDownLatch ended = new CountDownLatch(1);
             var _ = ask(Duration.ofNanos(leftNanos)).thenRun(ended::countDown);
             var _ = ended.await(leftNanos, TimeUnit.NANOSECONDS);

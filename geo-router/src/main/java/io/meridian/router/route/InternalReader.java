@@ -34,6 +34,10 @@ public final class InternalReader {
         return new InternalProposer(context, routeTable, peers);
     }
 
+    long nanos() {
+        return context.nanos();
+    }
+
     void pause(long millis) throws InterruptedException {
         context.environment().sleep(millis);
     }

@@ -45,8 +45,8 @@ public final class UserCopies {
     }
 
     /**
-     * Starts copying after the main group has applied a command at this index. Completes, on any thread, with the reason
-     * why a group may lack the change, now or after a failover; empty if none does.
+     * Starts copying after the main group has applied a command at this index. Completes, on any thread, with the
+     * reason why a group may lack the change, now or after a failover; empty if none does.
      */
     public static CompletableFuture<Optional<String>> start(
             InternalReader reader, int database, GroupRoute main, long index) {
@@ -100,7 +100,7 @@ public final class UserCopies {
         }
     }
 
-    /** Returns the highest {@link Copied#keptVersion}. A group that fails does not keep the others from their copies. */
+    /** Returns the highest {@link Copied#keptVersion}. It goes on to the other groups if one fails. */
     private long copyToAll(Layout layout) throws InterruptedException, TimeoutException {
         if (!layout.isSplit()) {
             return 0;
@@ -138,22 +138,21 @@ public final class UserCopies {
     }
 
     private Optional<String> awaitSafety() throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + FailoverSafety.WAIT_MAX.toNanos();
         for (FailoverSafety entry : entries) {
-            entry.await(deadlineNanos);
+            entry.await(FailoverSafety.WAIT_MAX.toNanos());
         }
         return entries.stream().flatMap(entry -> entry.risk().stream()).findFirst();
     }
 
     /** Tries again during an election. */
     private Bytes read(String group, int id, Args line) throws InterruptedException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + FailoverSafety.WAIT_MAX.toNanos();
+        long deadlineNanos = reader.nanos() + FailoverSafety.WAIT_MAX.toNanos();
         while (true) {
             try {
                 InternalProposer.Result result = reader.readNewest(group, id, line, CALL_MILLIS);
                 return ((Reply.Bulk) requireSuccess(group, result).reply()).bytes();
             } catch (TimeoutException failed) {
-                if (System.nanoTime() - deadlineNanos >= 0) {
+                if (reader.nanos() - deadlineNanos >= 0) {
                     throw failed;
                 }
                 reader.pause(FailoverSafety.RETRY_MILLIS);

@@ -14,7 +14,10 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the reply to a revocation until all groups of its database have it, and a failover could no longer undo it. Confined to the event loop. */
+/**
+ * Holds the reply to a revocation until its database's groups have it, and no failover could undo it. Confined to the
+ * event loop.
+ */
 final class RevocationWait implements SessionWaits.Wait {
     private final Loop loop;
     private final SessionWaits waits;

@@ -478,8 +478,7 @@ public final class AppliedState {
     private void publishApplied(long index) {
         agreedClock.record(index, state.aheadMillis());
         users = state.users();
-        // Before the index, so that a thread which sees an index also sees the moves up to it.
-        residences = state.ownerships();
+        residences = state.ownerships(); // before the index, so that whoever sees that also sees the moves up to it
         lastMillis = state.epochMillis();
         appliedIndex = index;
         incarnation = state.incarnation();

@@ -55,7 +55,7 @@ public final class UserCopyCommands {
         return Args.of(List.of(Bytes.of("MERIDIAN"), Bytes.of("USERS-COPY"), Bytes.of(Integer.toString(id)), users));
     }
 
-    /** Builds the command for {@link AclUsers#raiseVersionAbove}. It is sent to the main group with the database's id. */
+    /** Builds the command for {@link AclUsers#raiseVersionAbove}. It is sent with the database's id. */
     public static Args raiseLine(long version) {
         return Args.of("MERIDIAN", "USERS-RAISE", Long.toString(version));
     }

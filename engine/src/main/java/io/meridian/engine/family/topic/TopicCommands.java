@@ -79,8 +79,8 @@ public final class TopicCommands {
     }
 
     /**
-     * Removes the members of consumer groups from the hidden keys of a restored cluster's database, at any feature level; see
-     * {@link CoordinatorOperations.ClaimGroups}.
+     * Removes the members of consumer groups from the hidden keys of a restored cluster's database, at any feature
+     * level; see {@link CoordinatorOperations.ClaimGroups}.
      */
     public static void removeRestoredMembers(SegmentKeyspace keys) {
         CoordinatorOperations.removeMembers(new TopicState(keys, TopicLimits.DEFAULT, TopicOperations.EXTENSIONS));
