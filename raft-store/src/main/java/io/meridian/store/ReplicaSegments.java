@@ -33,6 +33,11 @@ record ReplicaSegments(
     }
 
     @Override
+    public long arrivalVersion(int database) {
+        return state.readCounters(group -> group.topics().arrivalVersion(database));
+    }
+
+    @Override
     public Optional<Listing> list() {
         return state.read(group -> hasState()
                 ? Optional.of(new Listing(state.visibleIndex(), group.topics().segments()))

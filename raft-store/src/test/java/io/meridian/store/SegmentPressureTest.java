@@ -272,6 +272,27 @@ final class SegmentPressureTest {
     }
 
     @Test
+    void aLearnerThatHasInstalledASnapshotDoesNotConfirmRecordsThatItLacks() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("c"))) {
+            Replica learner = cluster.nodes.replica("c");
+            Path blocker = block(cluster, "c");
+            eventually("it lacks nothing", () -> learner.hasRecords(0));
+            cluster.nodes.cut("c");
+            cluster.produce("v", 0, 5);
+            long index = cluster.nodes.leader().appliedIndex();
+            cluster.nodes.compactLog();
+
+            cluster.nodes.heal("c");
+            eventually("it has caught up", () -> learner.appliedIndex() >= index);
+
+            assertThat(learner.hasRecords(0)).isFalse();
+            assertThat(learner.counters().snapshotsLoaded()).isPositive();
+            Files.delete(blocker);
+            eventually("it has fetched the records", () -> learner.hasRecords(0));
+        }
+    }
+
+    @Test
     void aVoterKeepsRecordsInItsLogUntilAMajorityHasThem() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 64);
                 TopicCluster cluster = withRareSnapshots(List.of("a", "b", "c"), List.of())) {

@@ -18,6 +18,7 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -34,6 +35,9 @@ public final class GroupTopics {
     private final DatabaseMap<DatabaseKeys> staged;
     private final Alarms maintenance;
     private final AtomicLong segmentsVersion = new AtomicLong();
+    // Values of segmentsVersion: after the last snapshot install, and by database after the last batch of a move.
+    private volatile long installedVersion;
+    private final Map<Integer, Long> movedVersions = new ConcurrentSkipListMap<>();
     private final AtomicLong producedRecords = new AtomicLong();
     private final AtomicLong producedBytes = new AtomicLong();
 
@@ -55,8 +59,20 @@ public final class GroupTopics {
         segmentsVersion.incrementAndGet();
     }
 
+    /**
+     * The {@link #segmentsVersion} at which a snapshot or a move last brought in a database's segments, whose records
+     * are not in the log. Needs no lock.
+     */
+    public long arrivalVersion(int database) {
+        return movedVersions.getOrDefault(database, installedVersion);
+    }
+
+    void segmentsArrived(int database) {
+        movedVersions.put(database, segmentsVersion.incrementAndGet());
+    }
+
     void takeOver(GroupTopics earlier) {
-        segmentsVersion.addAndGet(earlier.segmentsVersion() + 1);
+        installedVersion = segmentsVersion.addAndGet(earlier.segmentsVersion() + 1);
         producedRecords.addAndGet(earlier.producedRecords());
         producedBytes.addAndGet(earlier.producedBytes());
     }

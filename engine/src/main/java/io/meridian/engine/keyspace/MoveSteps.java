@@ -226,7 +226,7 @@ public final class MoveSteps {
                 leaderEpochs.receive(
                         database, keys.databases().topics.totals(database).epoch());
                 // A segment's row may have grown without an append, so that the file now lacks its end.
-                keys.databases().topics.segmentsChanged();
+                keys.databases().topics.segmentsArrived(database);
             }
             if (keys.featureLevel() >= FeatureLevels.LEVEL_3) {
                 storage.arrived(database, keys.memoryBytes(database) - bytesBefore, keys.wallSecond(nowMillis));

@@ -152,6 +152,8 @@ class GroupTopicsTest {
         assertThat(arriving.segmentsVersion())
                 .as("a longer row arrives without its bytes")
                 .isGreaterThan(version);
+        assertThat(arriving.arrivalVersion(0)).isGreaterThan(version);
+        assertThat(arriving.arrivalVersion(1)).isLessThan(version);
 
         var _ = send(topics, MoveCommands.line(Step.LEAVE, "us/0", sourceRevision, to));
         for (TestTopics group : List.of(topics, target)) {

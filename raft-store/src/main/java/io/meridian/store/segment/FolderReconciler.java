@@ -84,6 +84,7 @@ final class FolderReconciler {
         Comparison known = latest;
         return known != null
                 && known.version.skips == writer.skips()
+                && known.version.state >= owner.arrivalVersion(database)
                 && known.missing.stream().noneMatch(missing -> missing.name().database() == database);
     }
 

@@ -175,7 +175,10 @@ public final class SegmentFolder implements SegmentSource {
         return reconciler.lastMissing();
     }
 
-    /** Whether {@link #lastMissing} has no segment of a database, and nothing was skipped since. Never blocks. */
+    /**
+     * Whether {@link #lastMissing} has no segment of a database, and since then nothing was skipped, and no snapshot or
+     * move has brought in its segments. Never blocks.
+     */
     public boolean hasAllOf(int database) {
         return reconciler.hasAllOf(database);
     }

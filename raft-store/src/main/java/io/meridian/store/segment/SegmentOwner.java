@@ -19,6 +19,9 @@ public interface SegmentOwner {
     /** Changes whenever the state starts or ceases to name a segment. Never blocks. */
     long version();
 
+    /** The {@link #version} at which a snapshot or a move last brought in segments of a database. Never blocks. */
+    long arrivalVersion(int database);
+
     /** Empty while the replica has no consistent state. */
     Optional<Listing> list();
 

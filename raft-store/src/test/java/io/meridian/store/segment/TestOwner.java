@@ -29,6 +29,11 @@ public final class TestOwner implements SegmentOwner {
     }
 
     @Override
+    public long arrivalVersion(int database) {
+        return Long.MIN_VALUE;
+    }
+
+    @Override
     public Optional<Listing> list() {
         listings++;
         return Optional.of(new Listing(1, Map.of(DATABASE, List.copyOf(named.values()))));
