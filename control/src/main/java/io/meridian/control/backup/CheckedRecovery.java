@@ -268,7 +268,7 @@ final class CheckedRecovery {
 
     /**
      * The databases of a recovered group that another group may own after its own restore, each with those groups, by
-     * their new names. Reads the end of every other group's history.
+     * their new names. Reads the end of every group's history.
      */
     Map<Integer, List<String>> contested(String group, Recovery.Recovered recovered) throws IOException {
         Map<Integer, List<String>> contested = new TreeMap<>();
@@ -291,12 +291,11 @@ final class CheckedRecovery {
      */
     private Map<Integer, Layout> layoutsServedBy(String group, GroupState state) throws IOException {
         GroupId own = newNameOf(group);
-        Set<Integer> created = new TreeSet<>();
-        for (String other : allGroups) {
-            if (!other.equals(group)) {
-                created.addAll(movesOf(other).createdIn(group));
-            }
+        List<KnownMoves> histories = new ArrayList<>();
+        for (String any : allGroups) {
+            histories.add(movesOf(any));
         }
+        Set<Integer> created = KnownMoves.createdIn(group, histories);
         ManagedContents managed = ManagedContents.of(state);
         Map<Integer, Layout> layouts = new TreeMap<>();
         Stream.concat(

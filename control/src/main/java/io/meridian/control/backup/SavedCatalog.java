@@ -58,7 +58,7 @@ record SavedCatalog(List<RecordTable.Entry> records, Optional<Topology> topology
         }
     }
 
-    private static List<RecordTable.Entry> recordsOf(GroupState state) {
+    static List<RecordTable.Entry> recordsOf(GroupState state) {
         return state.view(OpenDatabases.SYSTEM_ID, 0, 0, 0).records().frozen().entries().stream()
                 .filter(entry -> entry.value() != null)
                 .toList();

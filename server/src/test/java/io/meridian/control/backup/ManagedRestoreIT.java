@@ -17,15 +17,19 @@ import io.meridian.server.testing.Program;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Replica;
+import io.meridian.store.backup.FolderTarget;
+import io.meridian.store.backup.GroupFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -196,6 +200,29 @@ final class ManagedRestoreIT {
                             .ok()
                             .findValuesAsText("team_name"))
                     .containsExactly("shop");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theMetadataGroupsArchiveAndBackupShowWhereADatabaseWasCreated() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(planOf(List.of("us"), 1), folder.resolve("old"))) {
+            GroupFiles files = new GroupFiles(new FolderTarget(folder.resolve("saved")), "test", "us/0");
+            backUp(cluster);
+            Tenant tenant = new Placements(cluster, "us-1").createDedicated("dedicated", "us");
+
+            Await.until("the archive shows it", () -> createdIn("us/1", files).contains(tenant.id()));
+            backUp(cluster);
+            assertThat(createdIn("us/1", files)).containsExactly(tenant.id());
+            assertThat(createdIn("us/0", files)).isEmpty();
+        }
+    }
+
+    private static Set<Integer> createdIn(String group, GroupFiles files) {
+        try {
+            return KnownMoves.createdIn(group, List.of(KnownMoves.read(files)));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
     }
 
