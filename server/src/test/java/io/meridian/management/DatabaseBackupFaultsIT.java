@@ -199,6 +199,29 @@ final class DatabaseBackupFaultsIT {
     }
 
     @Test
+    void anEmptiedDatabaseWithoutAnyBackupNamesTheWayOut() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(1)
+                .with(ManagementClient.SETTINGS)
+                .with("raft: {level-max: 3}\nbackup: {folder: " + saved() + "}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            BackedUpDatabase database = create(cluster, "emptied");
+            var _ = database.run("us-1", "SET k v");
+            var _ = database.backUp("one");
+            Files.delete(database.filesIn(saved()).getFirst());
+            interruptRestore(cluster, "us-1", database, recordOf(cluster, "us-1", database));
+            Await.until(
+                    "the restore is stuck",
+                    () -> database.lastRestore().path("error").asText().contains("missing"));
+            String error = database.lastRestore().path("error").asText();
+
+            database.restore(create(cluster, "empty").backUp("empty"));
+
+            assertThat(database.run("us-1", "DBSIZE", "SET k v")).containsExactly("0", "OK");
+            assertThat(error).contains("restore another backup", "empty database");
+        }
+    }
+
+    @Test
     void aBlockedClientGetsARestoredElement() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(planOf(1), folder)) {
             BackedUpDatabase queue = create(cluster, "queue");

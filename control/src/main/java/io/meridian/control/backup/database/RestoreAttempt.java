@@ -54,6 +54,9 @@ final class RestoreAttempt {
 
     private static final String INTERRUPTED = "the restore was interrupted";
 
+    private static final String WAY_OUT = "; the database stays locked until a restore completes: fix this problem, or"
+            + " restore another backup. To start empty, restore the backup of an empty database of the same owner";
+
     private static final long WAKE_SECONDS = 10;
 
     /** A database that evicts exceeds its limit by up to 1/N. */
@@ -375,7 +378,7 @@ final class RestoreAttempt {
             locks.addAll(releaseOtherGroups(decision));
         }
         if (locks.stream().anyMatch(lock -> lock.isAt(id, Stage.LOADING))) {
-            update(restore -> restore.setError(error));
+            update(restore -> restore.setError(error + WAY_OUT));
         } else {
             end(locks, error);
         }
