@@ -9,6 +9,10 @@ import io.meridian.control.doctor.Finding;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.control.records.Timeline;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
@@ -79,7 +83,7 @@ public final class Reconciler implements AutoCloseable {
      * A database whose record and copies may disagree.
      *
      * @param holders see {@link Repairs#settle}
-     * @param problem why the last attempt failed
+     * @param problem why the last attempt failed; empty if the doctor need not know
      */
     private record PendingCheck(Set<String> holders, long dueNanos, int failures, String problem) {}
 
@@ -258,9 +262,36 @@ public final class Reconciler implements AutoCloseable {
             if (!(failed instanceof ControlException) && !problem.equals(check.problem())) {
                 LOG.error("database {} cannot be reconciled, and will be tried again", id, failed);
             }
+            if (check.holders().isEmpty() && isOnlyUnconfirmed(id, down.keySet())) {
+                problem = "";
+            }
             long dueNanos = System.nanoTime() + BACKOFF.delayNanos(check.failures(), 0);
             pending.replace(id, check, new PendingCheck(check.holders(), dueNanos, check.failures() + 1, problem));
         }
+    }
+
+    /** Whether some groups of a database do not answer, but all are known to have received its current record. */
+    private boolean isOnlyUnconfirmed(int id, Set<String> silent) {
+        DatabaseRecord record = records.find(id).orElse(null);
+        if (record == null || record.getState() != State.ACTIVE) {
+            return false;
+        }
+        List<String> serving = copies.servingGroups(record);
+        // A database becomes active only after its group has opened it.
+        boolean isUnchanged = record.getRevision() == RecordRules.FIRST_ACTIVE_REVISION;
+        return serving.stream().anyMatch(silent::contains)
+                && serving.stream()
+                        .allMatch(group -> (isUnchanged && silent.contains(group)) || hasLocalCopy(group, record));
+    }
+
+    private boolean hasLocalCopy(String group, DatabaseRecord record) {
+        Command.Query query = keys -> {
+            DatabaseCopy copy = keys.databases().find(record.getId());
+            return copy != null && RecordRules.recordOf(copy).equals(record) ? Reply.OK : Reply.NIL;
+        };
+        return replicas.replica(group)
+                .filter(replica -> Reply.OK.equals(replica.read(OpenDatabases.SYSTEM_ID, 0, query.answering())))
+                .isPresent();
     }
 
     /** Whether a group has a database whose record has yet to be rebuilt. */
@@ -285,7 +316,8 @@ public final class Reconciler implements AutoCloseable {
     /** Some of the databases whose creation, change or deletion keeps failing, for the doctor. */
     public List<Finding> findings() {
         return pending.entrySet().stream()
-                .filter(entry -> entry.getValue().failures() >= REPORTED_FAILURES)
+                .filter(entry -> entry.getValue().failures() >= REPORTED_FAILURES
+                        && !entry.getValue().problem().isEmpty())
                 .limit(FINDINGS_MAX)
                 .map(entry -> new Finding(
                         Finding.Severity.WARNING,
@@ -294,7 +326,7 @@ public final class Reconciler implements AutoCloseable {
                                 + records.find(entry.getKey())
                                         .map(DatabaseRecord::getName)
                                         .orElse("with id " + entry.getKey())
-                                + " has not reached its groups: "
+                                + " is not confirmed by its groups: "
                                 + entry.getValue().problem(),
                         "The cluster keeps trying, and finishes once that problem is fixed."))
                 .toList();

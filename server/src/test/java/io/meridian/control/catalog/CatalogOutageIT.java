@@ -122,6 +122,33 @@ final class CatalogOutageIT {
         }
     }
 
+    @Test
+    void duringAnOutageTheDoctorReportsOnlyTheChangesThatTheGroupLacks() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            Tenant created = tenants.create("ap-1", "created", "eu");
+            Tenant rotated = tenants.create("ap-1", "rotated", "eu");
+            Tenant changed = tenants.create("ap-1", "changed", "eu");
+            var _ = tenants.on("ap-1").rotateTokens(rotated.uuid());
+            long index = cluster.replica("eu-1", "eu").appliedIndex();
+            Await.until(
+                    "ap-1 has the rotation", () -> cluster.replica("ap-1", "eu").appliedIndex() >= index);
+            // The leader checks each change a few seconds later, and then gets no answer.
+            cluster.kill("eu-1");
+            DatabaseRecord later = changed.record().toBuilder()
+                    .setRevision(changed.record().getRevision() + 1)
+                    .build();
+            cluster.node("ap-1").catalog().records().change(batch -> DatabaseRecords.write(batch, later));
+
+            Await.until(
+                    "the unfinished change is reported",
+                    () -> operator.post("ap-1", "doctor").body().contains("a change of database " + changed.name()));
+            assertThat(operator.post("ap-1", "doctor").body())
+                    .doesNotContain("a change of database " + created.name(), "a change of database " + rotated.name());
+        }
+    }
+
     private static DatabaseRecord writeCreating(LocalCluster cluster, DatabaseRecord like, String label, int idOffset) {
         DatabaseRecord record = like.toBuilder()
                 .setId(like.getId() + idOffset)
