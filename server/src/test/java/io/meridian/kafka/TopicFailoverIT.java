@@ -19,6 +19,7 @@ import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
 import io.meridian.store.Replica;
+import io.meridian.store.files.IdentityFile;
 import io.meridian.store.lost.LostFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -215,11 +216,21 @@ final class TopicFailoverIT {
             cluster.awaitServing();
 
             assertThat(operator.runUntilIncomplete("ap-1", "replay-lost?run=2"))
-                    .contains("replayed 0 writes", "2 writes need --include transaction:", "payments");
-            operator.runUntilIncomplete("ap-1", "replay-lost?run=3&database=default&include=transaction");
+                    .contains("replayed 0 writes", "1 writes need --include transaction:", "payments");
+
+            // As if version 0.3.0 had run after a rollback: it records the writes that fail as replayed.
+            Path lost =
+                    LostFolder.allIn(folder.resolve("ap-1/store")).getFirst().path();
+            new IdentityFile(lost, "replayed").write(Map.of("database-0", "100"));
+            String replay = "replay-lost?database=default&include=transaction&run=";
+            assertThat(operator.runUntilIncomplete("ap-1", replay + 3)).contains("replayed 1 writes", "payments");
+            assertThat(operator.runUntilIncomplete("ap-1", replay + 4)).contains("replayed 0 writes", "payments");
+            // As if the node had crashed before it recorded its progress.
+            Files.delete(lost.resolve("replayed"));
+            assertThat(operator.runUntilIncomplete("ap-1", replay + 5)).contains("replayed 1 writes");
             assertValues(cluster, "eu-1", List.of("first-half", "debit", "credit"));
-            operator.runUntilIncomplete("ap-1", "replay-lost?run=4&database=default&include=partial-transaction");
-            assertValues(cluster, "eu-1", List.of("first-half", "debit", "credit", "second-half"));
+            assertThat(Files.readAllLines(lost.resolve("database-0-held-records.jsonl")))
+                    .hasSize(1);
         }
     }
 
