@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -43,6 +42,8 @@ public final class FailoverSafety {
     private final Layout.Fence entry;
     private final List<FailoverSafety> switches;
     private final Set<String> holders = ConcurrentHashMap.newKeySet();
+    // The last question to each node, so that a silent node has only one.
+    private final Map<String, CompletableFuture<Boolean>> questions = new ConcurrentHashMap<>();
 
     public FailoverSafety(InternalReader reader, Layout.Fence entry) {
         this(reader, entry, List.of());
@@ -102,12 +103,16 @@ public final class FailoverSafety {
     }
 
     /**
-     * Asks the replicas that have not confirmed the entry. Completes, on any thread, once it is safe, or all have
-     * answered or are known to be down. A silent node may delay that beyond the timeout.
+     * Asks the replicas that have not confirmed the entry. Completes, on any thread, once it is safe, or one must
+     * be asked again, or all have confirmed it. A silent node may delay that beyond the timeout.
      */
     public CompletableFuture<?> ask(Duration timeout) {
         FailoverSafety next = undecidedSwitch().orElse(this);
-        return next.ask(timeout, next::isDecided);
+        List<String> asked = next.unconfirmed();
+        // Checked after that, because an earlier question may be answered at any time.
+        return next.isDecided()
+                ? CompletableFuture.completedFuture(true)
+                : Broadcast.send(asked, node -> next.question(node, timeout)).until(has -> !has || next.isDecided());
     }
 
     /** Asks until the risk is decided, or the time is up. It blocks. */
@@ -126,20 +131,31 @@ public final class FailoverSafety {
 
     /** Like {@link #ask}, but waits for all of them even if the entry is safe. */
     public CompletableFuture<?> askAll(Duration timeout) {
-        return ask(timeout, () -> false);
+        return Broadcast.send(unconfirmed(), node -> question(node, timeout)).until(_ -> false);
     }
 
-    private CompletableFuture<?> ask(Duration timeout, BooleanSupplier isEnough) {
-        List<String> asked = groupIn(reader.topology()).stream()
+    private List<String> unconfirmed() {
+        return groupIn(reader.topology()).stream()
                 .flatMap(group -> group.nodes().stream())
                 .map(NodeId::name)
                 .filter(node -> !holders.contains(node))
                 .toList();
-        return Broadcast.send(
-                        asked,
-                        node -> reader.hasOnDisk(node, entry, timeout)
-                                .thenApply(has -> has && holders.add(node) && isEnough.getAsBoolean()))
-                .until(Boolean::booleanValue);
+    }
+
+    private CompletableFuture<Boolean> question(String node, Duration timeout) {
+        CompletableFuture<Boolean> open = questions.get(node);
+        if (open != null && !open.isDone()) {
+            return open;
+        }
+        CompletableFuture<Boolean> answer = reader.hasOnDisk(node, entry, timeout)
+                .thenApply(has -> {
+                    if (has) {
+                        holders.add(node);
+                    }
+                    return has;
+                });
+        questions.put(node, answer);
+        return answer;
     }
 
     /**
