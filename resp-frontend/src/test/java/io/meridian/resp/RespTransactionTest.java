@@ -36,6 +36,19 @@ class RespTransactionTest {
     }
 
     @Test
+    void aLimitThatAParserFindsDiscardsTheTransaction() {
+        try (RawClient client = resp.login()) {
+            for (String line : List.of("JSON.SET j $" + ".a".repeat(300) + " 1", "JSON.MSET j $ [] j $..* 1")) {
+                client.lines("MULTI", "SET debit 1", line, "EXEC", "GET debit");
+
+                assertThat(client.readUntil("+QUEUED\r\n+QUEUED\r\n")).startsWith("+OK");
+                assertThat(client.readLine()).startsWith("-EXECABORT Transaction discarded because of: ERR");
+                assertThat(client.readLine()).isEqualTo("$-1");
+            }
+        }
+    }
+
+    @Test
     void syncIsRejectedInATransaction() {
         try (RawClient client = resp.login()) {
             client.lines("MULTI", "SET a 1", "MERIDIAN SYNC token", "EXEC", "GET a");

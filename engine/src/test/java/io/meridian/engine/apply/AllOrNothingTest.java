@@ -152,10 +152,12 @@ final class AllOrNothingTest {
                 "ZRANDMEMBER zset -100000000",
                 "SETRANGE string 67108864 x",
                 "SORT numbers STORE sorted",
-                "SORT_RO numbers LIMIT 0 1"
+                "SORT_RO numbers LIMIT 0 1",
+                "JSON.GET json $[?(@=~\"x{1,5000}\")]"
             })
     void aSizeLimitThatRedisLacksUndoesTheWritesBeforeIt(String line) {
         run("RPUSH numbers" + " 1".repeat(300_000));
+        run("JSON.SET json $ [\"x\"]");
         String call = "redis.pcall('" + line.replace(" ", "','") + "')";
 
         assertRefused(transferAround(List.of(line)));

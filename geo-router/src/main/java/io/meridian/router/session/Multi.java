@@ -202,15 +202,14 @@ public final class Multi {
     }
 
     /**
-     * The error that aborts a transaction with an essential write: that of any command which is malformed or no longer
-     * permitted. Any other transaction runs without such commands, as in Redis.
+     * The error that aborts the transaction. A command that is malformed or no longer permitted aborts one with an
+     * essential write; any other runs without it, as in Redis. A limit that Redis lacks aborts any that writes.
      */
     Optional<Reply.Failure> abortingRefusal() {
-        if (hasEssential) {
-            for (Queued queued : queue) {
-                if (queued.refusal() != null) {
-                    return Optional.of(queued.refusal());
-                }
+        for (Queued queued : queue) {
+            Reply.Failure refusal = queued.refusal();
+            if (refusal != null && (hasEssential || (refusal.isLimit() && writes && queue.size() > 1))) {
+                return Optional.of(refusal);
             }
         }
         return Optional.empty();

@@ -51,7 +51,7 @@ public final class JsonWrites {
 
     private static final Reply.Failure NOT_AT_ROOT = new Reply.Failure("ERR new objects must be created at the root");
     private static final Reply.Failure REPEATED_KEY_NOT_STATIC =
-            new Reply.Failure("ERR a key that comes again must have a path that leads to one value at most");
+            Reply.Failure.limit("ERR a key that comes again must have a path that leads to one value at most");
     private static final Reply.Failure NO_FORMAT = new Reply.Failure("ERR wrong format");
 
     private JsonWrites() {}

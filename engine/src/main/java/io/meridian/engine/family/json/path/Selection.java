@@ -38,7 +38,7 @@ public final class Selection {
     private static final Reply.Failure TOO_NESTED =
             Reply.Failure.limit("ERR the path takes more than 160 steps inside of each other");
 
-    private static final Reply.Failure UNSUPPORTED_PATTERN = new Reply.Failure(
+    private static final Reply.Failure UNSUPPORTED_PATTERN = Reply.Failure.limit(
             "ERR the filter's regular expression is invalid, too large, or uses unsupported syntax such as Unicode properties");
 
     private final Json root;
