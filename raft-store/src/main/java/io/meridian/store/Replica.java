@@ -273,7 +273,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public boolean isOnDisk(long index) {
-        return index <= appliedIndex() && raft.hasOnDisk(index);
+        return index <= deliveredIndex() && raft.hasOnDisk(index);
     }
 
     @Override
