@@ -7,6 +7,7 @@ import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.kafka.compaction.Compactor;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
@@ -22,6 +23,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -29,11 +32,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compacted topics with real clients. */
 @Tag("long")
@@ -192,6 +198,46 @@ class CompactionIT {
             }
             Await.until("nothing is staged", () -> !hasStagedSegment(cluster, "eu-1", "eu"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void segmentsAreReplacedOnlyOnceEachRegionHasTheNewOneOrTheQuotaIsShort(boolean isShort) throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, ""))
+                .with("  disk-bytes-max: " + (isShort ? "1100KiB" : "1GiB"));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            KafkaFixture.awaitTopics(cluster, "ap-1");
+            KafkaClients clients = KafkaClients.of(cluster, "ap-1");
+            create(clients, Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "3600000"));
+            try (KafkaProducer<String, String> producer = clients.producer();
+                    KafkaConsumer<String, String> consumer = consumerOf(clients);
+                    Admin admin = clients.admin()) {
+                Map<String, Long> latest = produce(producer, 0);
+                cluster.cut("ap", "eu");
+                admin.incrementalAlterConfigs(Map.of(
+                                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                                List.of(set("min.compaction.lag.ms", "0"), set("max.compaction.lag.ms", "1"))))
+                        .all()
+                        .get();
+
+                if (!isShort) {
+                    Await.until("a run ends", () -> hasEndedARun(cluster));
+                    assertThat(readAll(consumer)).hasSize(1_000);
+                    cluster.endCuts();
+                }
+
+                awaitOneRecordPerKey(consumer, latest);
+            }
+        }
+    }
+
+    private static AlterConfigOp set(String name, String value) {
+        return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+    }
+
+    private static boolean hasEndedARun(LocalCluster cluster) {
+        Compactor.Stats stats = cluster.node("ap-1").kafka().compactor().stats();
+        return stats.runs() + stats.failures() > 0;
     }
 
     /** Reads the partition again and again. Each time, it must have the latest record of every key. */

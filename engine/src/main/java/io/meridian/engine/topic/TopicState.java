@@ -249,12 +249,18 @@ public final class TopicState {
                         .orElse(0L);
     }
 
+    /** Whether the database is short of disk with this many more bytes. */
+    public boolean isNearQuota(long bytes) {
+        long quota = limits.diskBytes();
+        return quota != 0 && totals().diskBytes() + bytes > quota - quota / SHORT_DISK_DIVISOR;
+    }
+
     /** Refuses records beyond the database's disk quota. */
     public void requireDisk(long bytes) {
-        long quota = limits.diskBytes();
-        if (quota == 0 || totals().diskBytes() + bytes <= quota - quota / SHORT_DISK_DIVISOR) {
+        if (!isNearQuota(bytes)) {
             return;
         }
+        long quota = limits.diskBytes();
         isShortOfDisk = true;
         long used = usedDiskBytes();
         if (used + bytes > quota) {

@@ -52,6 +52,8 @@ final class Cleaner {
 
     /** Does the job, or a part of it if others are waiting. Returns whether the database has more to do. */
     boolean run() throws IOException {
+        // Also here, so that nothing is staged again and again while a region is down.
+        context.awaitCopies();
         mapKeys();
         CompactionPass begun = job.pass();
         CompactionPass reached = cleanSegments(
@@ -158,6 +160,8 @@ final class Cleaner {
             });
         }
         stage();
+        // A replica that lacks the staged segment would still delete the sources.
+        context.awaitCopies();
         freedBytes += context.run(
                 new SwapSegments(job.token(), group.segments().getFirst().baseOffset(), end));
     }

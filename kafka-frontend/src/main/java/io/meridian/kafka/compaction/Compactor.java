@@ -54,6 +54,7 @@ public final class Compactor implements AutoCloseable {
     private final LeaderServices leaders;
     private final SegmentReader segments;
     private final RateLimit rate;
+    private final Copies copies;
     private final int keysMax;
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
@@ -84,8 +85,20 @@ public final class Compactor implements AutoCloseable {
         void pass(long bytes) throws IOException;
     }
 
-    /** @param heapBytes the node's share of the heap */
+    /** The copies of segments outside a group's home region. */
+    public interface Copies {
+        /** Blocks until each region has the segments that this node's state names; throws if one does not get them. */
+        void await(String group, int database) throws IOException;
+    }
+
+    /** A compactor that waits for no other region. */
     public Compactor(LeaderServices leaders, SegmentReader segments, RateLimit rate, long heapBytes) {
+        this(leaders, segments, rate, (_, _) -> {}, heapBytes);
+    }
+
+    /** @param heapBytes the node's share of the heap */
+    public Compactor(LeaderServices leaders, SegmentReader segments, RateLimit rate, Copies copies, long heapBytes) {
+        this.copies = copies;
         this.leaders = leaders;
         this.segments = segments;
         this.rate = rate;
@@ -187,6 +200,14 @@ public final class Compactor implements AutoCloseable {
             }
             return segments.read(
                     new SegmentReader.Location(leadership.raftGroup(), leadership.database(), segment), range);
+        }
+
+        @Override
+        public void awaitCopies() throws IOException {
+            // Waiting would make the database refuse records.
+            if (!leadership.isShortOfQuota()) {
+                copies.await(leadership.raftGroup(), leadership.database());
+            }
         }
 
         @Override

@@ -16,6 +16,9 @@ interface RunContext {
     /** See {@link SegmentReader#read}. */
     Bytes read(Segment segment, Range range) throws IOException;
 
+    /** Waits until the database's segments would survive the loss of the home region. Throws if they would not. */
+    void awaitCopies() throws IOException;
+
     /** Counts work, in bytes, and waits until the node's rate allows for it. Throws if the run must stop. */
     void throttle(long bytes) throws IOException;
 

@@ -6,6 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.budget.TimeBudgets;
@@ -51,6 +52,17 @@ public final class Leadership {
             budgets.charge(replica, database, nanos);
         }
         return budgets.waitNanos(database);
+    }
+
+    /** Whether the database's topics are near their disk quota, as far as this node knows. */
+    public boolean isShortOfQuota() {
+        Replica replica = route.localReplica();
+        TopicLimits limits = groups.limitsOf(database);
+        return replica != null
+                && Reply.ONE.equals(replica.read(
+                        database,
+                        0,
+                        keys -> TopicCommands.stateOf(keys, limits).isNearQuota(0) ? Reply.ONE : Reply.ZERO));
     }
 
     /** Whether the database is still in this group and this node leads it, as far as it knows. */

@@ -262,6 +262,9 @@ final class TestPartition implements RunContext {
     }
 
     @Override
+    public void awaitCopies() {}
+
+    @Override
     public void throttle(long bytes) {}
 
     @Override

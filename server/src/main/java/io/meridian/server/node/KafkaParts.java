@@ -85,6 +85,7 @@ public final class KafkaParts implements AutoCloseable {
                 leaders,
                 node.segments(),
                 new Throttle(NodeClock.ofSystem(), config.kafka().compactionBytesPerSecond())::pass,
+                new RegionCopies(store, topology),
                 store.walkMemory().heapBytes());
         this.maintenance = new Maintenance(router, node.policies(), compactor::check);
     }
@@ -139,7 +140,7 @@ public final class KafkaParts implements AutoCloseable {
         return node;
     }
 
-    Compactor compactor() {
+    public Compactor compactor() {
         return compactor;
     }
 
