@@ -45,6 +45,11 @@ record ReplicaSegments(
     }
 
     @Override
+    public boolean isCompacting(int database) {
+        return state.read(group -> group.topics().isCompacting(database));
+    }
+
+    @Override
     public boolean isCaughtUp() {
         return freshness.isKnown() && hasState();
     }

@@ -123,6 +123,11 @@ public final class GroupTopics {
         return all;
     }
 
+    /** Whether a compaction has staged a segment of a resident database. */
+    public boolean isCompacting(int database) {
+        return read(database, Rows::hasStagedSegment, _ -> false);
+    }
+
     /** A database's counters, such as its disk bytes. While a move brings it in, they need not match its segments. */
     public TopicTotals totals(int database) {
         return read(database, Rows::totals, TopicSummary::totals);
@@ -251,6 +256,13 @@ public final class GroupTopics {
                     return slots.size();
                 }
             };
+        }
+
+        boolean hasStagedSegment() {
+            return slotsOf(Segment.TABLE).stream()
+                    .limit(1)
+                    .map(Slot::key)
+                    .anyMatch(key -> key.slice(1, key.length()).equals(Segment.STAGED.bytes()));
         }
 
         TopicSummary summary() {

@@ -3,6 +3,7 @@ package io.meridian.engine.segment;
 
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Xxh3;
+import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 
 /**
@@ -30,6 +31,9 @@ public record Segment(
 
     /** A database's segments, by topic number, partition and base offset. The store keeps exactly these files. */
     public static final Table<Segment> TABLE = Table.of(FIRST_TOPIC_TAG, Segment.class);
+
+    /** The row of the segment that a compaction is writing. It sorts before all others. */
+    public static final Key STAGED = Key.of(0);
 
     public static Segment empty(long id, long baseOffset, long nowMillis) {
         return new Segment(id, baseOffset, baseOffset, 0, 0, BatchHeader.NO_TIMESTAMP, nowMillis, false);

@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
 /** One database's topics, for the duration of one operation. */
 public final class TopicState {
     /** The key in {@link Segment#TABLE} of the segment that compaction is writing. No topic has the number 0. */
-    public static final Key STAGED_SEGMENT = Key.of(0);
+    public static final Key STAGED_SEGMENT = Segment.STAGED;
 
     /** A database is short of disk once less than this fraction of its quota is left. */
     private static final int SHORT_DISK_DIVISOR = 10;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.topic.TestTopics;
+import io.meridian.engine.keyspace.GroupTopics;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.RaiseEpoch;
@@ -25,6 +26,7 @@ import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.kafka.compaction.TestPartition.Item;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,6 +79,19 @@ final class CompactionTest {
         assertThat(partition.content()).isEqualTo("1:b=1 3:a=3 4:c=1 5:c=2 6:c=3");
         assertThat(partition.runs).isOne();
         assertThat(partition.dueMillis()).isEqualTo(Alarms.NEVER);
+    }
+
+    @Test
+    void aDatabaseCountsAsCompactingWhileASegmentIsStaged() {
+        TestPartition partition = dirtyPartition();
+        GroupTopics topics = partition.topics.redis.state().topics();
+        List<Boolean> seen = new ArrayList<>(List.of(topics.isCompacting(0)));
+        beforeFirstSwap(partition, () -> seen.add(topics.isCompacting(0)));
+
+        partition.pass(SECOND);
+        seen.add(topics.isCompacting(0));
+
+        assertThat(seen).containsExactly(false, true, false);
     }
 
     @Test

@@ -183,6 +183,11 @@ public final class SegmentFolder implements SegmentSource {
         return reconciler.hasAllOf(database);
     }
 
+    /** See {@link SegmentOwner#isCompacting}. */
+    public boolean isCompacting(int database) {
+        return owner.isCompacting(database);
+    }
+
     /** Whether the state certainly names no segment. Never blocks. */
     public boolean isKnownEmpty() {
         return reconciler.isCurrent() && lastMissing().isEmpty() && files.all().isEmpty();

@@ -25,6 +25,9 @@ public interface SegmentOwner {
     /** Empty while the replica has no consistent state. */
     Optional<Listing> list();
 
+    /** Whether the state names a segment that a compaction has staged. */
+    boolean isCompacting(int database);
+
     /** Whether the replica has replayed its log since it started. Until then a file may be ahead of the state. */
     boolean isCaughtUp();
 

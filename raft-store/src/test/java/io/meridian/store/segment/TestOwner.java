@@ -40,6 +40,11 @@ public final class TestOwner implements SegmentOwner {
     }
 
     @Override
+    public boolean isCompacting(int database) {
+        return false;
+    }
+
+    @Override
     public boolean isCaughtUp() {
         return isCaughtUp;
     }

@@ -76,7 +76,8 @@ final class SegmentShedding {
             List<Segment> stored = entry.getValue().stream()
                     .filter(segment -> files.contains(new SegmentName(database, segment.id())))
                     .toList();
-            if (!stored.isEmpty()) {
+            // The voters may have swapped in the staged segment, while this state still names its sources.
+            if (!stored.isEmpty() && !folder.isCompacting(database)) {
                 completeMajority(database, listing.index()).stream()
                         .findAny()
                         .ifPresent(voter -> stored.forEach(segment ->
