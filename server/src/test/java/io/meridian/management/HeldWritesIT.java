@@ -67,6 +67,7 @@ final class HeldWritesIT {
     private BackedUpDatabase ordered;
     private BackedUpDatabase overtaken;
     private BackedUpDatabase unloaded;
+    private BackedUpDatabase paired;
 
     @BeforeAll
     void loseWrites(@TempDir Path folder) throws Exception {
@@ -89,6 +90,7 @@ final class HeldWritesIT {
         ordered.run("us-1", "RPUSH l a", "RPUSH l b", "RPUSH l c", "RPUSH l d");
         assertThat(unloaded.run("us-1", callOf(PUSH_A), callOf(PUSH_B), "RPUSH l c"))
                 .containsExactly("1", "2", "3");
+        paired.run("us-1", "MULTI", "INCR first", callOf(PUSH_A), "EXEC", "MULTI", "INCR second", "RPUSH m a", "EXEC");
         flushed.run("us-1", "SET before 1", "MULTI", "FLUSHDB", "SET inside 1", "EXEC", "SWAPDB 0 1", "SET after 1");
         flushed.run("us-1", "SCRIPT FLUSH");
         scripted.run("us-1", "EVAL \"redis.call('incr', 'n') redis.call('flushall')\" 0");
@@ -132,6 +134,8 @@ final class HeldWritesIT {
         overtaken = create("overtaken");
         unloaded = create("unloaded");
         unloaded.run("us-1", loadOf(PUSH_A), loadOf(PUSH_B));
+        paired = create("paired");
+        paired.run("us-1", loadOf(PUSH_A));
         rotated = create("rotated");
         flushed = create("flushed");
         scripted = create("scripted");
@@ -323,6 +327,18 @@ final class HeldWritesIT {
         unloaded.run("za-1", loadOf(PUSH_A));
         assertThat(done(unloaded, "")).contains("replayed 3 writes");
         assertThat(unloaded.run("za-1", "LRANGE l 0 -1")).containsExactly("[a, b, c]");
+    }
+
+    @Test
+    void aTransactionWithACommandThatFailsNowIsNotHalfApplied() {
+        paired.run("za-1", "SCRIPT FLUSH", "SET m text");
+        assertThat(incomplete(paired, "")).contains("NOSCRIPT");
+        assertThat(paired.run("za-1", "EXISTS first second")).containsExactly("0");
+
+        paired.run("za-1", loadOf(PUSH_A));
+        assertThat(incomplete(paired, "")).contains("WRONGTYPE");
+        assertThat(paired.run("za-1", "GET first", "LRANGE l 0 -1", "EXISTS second"))
+                .containsExactly("1", "[a]", "0");
     }
 
     private static String loadOf(String script) {

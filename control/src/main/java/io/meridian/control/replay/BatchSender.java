@@ -164,6 +164,9 @@ final class BatchSender {
     /** Whether a write did not run, and can once its keys have one home again, or its script is loaded. */
     static boolean mayRunLater(Reply reply) {
         return reply.equals(Errors.CROSS_REGION)
+                || (reply instanceof Reply.Failure aborted
+                        && aborted.line()
+                                .startsWith(Errors.execAborted("NOSCRIPT").line()))
                 || (reply instanceof Reply.Array all
                         && all.items().size() == 1
                         && all.items().getFirst() instanceof Reply.Failure failure

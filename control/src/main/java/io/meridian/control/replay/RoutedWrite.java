@@ -30,7 +30,8 @@ import java.util.Set;
  * A lost write, routed to the groups that own its keys now, as one transaction with an idempotency key per group.
  *
  * @param keys the keys that it declares; empty if it may touch any key
- * @param digest of its script, if it is a single EVALSHA; otherwise empty
+ * @param digest of its script, if it is a single EVALSHA;
+ *     the whole write, if it has one among several commands; otherwise empty
  */
 record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable refusable, Bytes digest) {
     /** The reasons for which a group may temporarily reject a write. Each includes those before it. */
@@ -90,7 +91,10 @@ record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable 
 
     private static Bytes digestOf(LostWrite write) {
         Args first = write.commands().getFirst().args();
-        return write.commands().size() == 1 && first.isWord(0, "EVALSHA") ? first.bytesAt(1) : Bytes.EMPTY;
+        if (write.commands().stream().noneMatch(command -> command.args().isWord(0, "EVALSHA"))) {
+            return Bytes.EMPTY;
+        }
+        return write.commands().size() == 1 ? first.bytesAt(1) : write.item();
     }
 
     /** Takes the right to flush from a script, which may take another branch on the current data. */

@@ -56,6 +56,8 @@ final class Executor {
     private int itemBytes;
     // Whether the item would be half applied if one of its commands were refused now.
     private boolean isUnderWay;
+    private boolean hasSeveralCommands;
+    private boolean isLostWrite;
     private @Nullable WriteOutcomes outcomes;
 
     Executor(CommandTable commands, GroupKeys keys) {
@@ -75,9 +77,16 @@ final class Executor {
         return hadProcedure;
     }
 
-    /** Records the encoded length of the next item. */
-    void beginItem(int bytes) {
+    /**
+     * Prepares for the next item.
+     *
+     * @param bytes its encoded length
+     * @param isLostWrite whether it is replayed after a failover, from feature level 4
+     */
+    void beginItem(int bytes, boolean isLostWrite) {
         itemBytes = bytes;
+        this.isLostWrite = isLostWrite;
+        hasSeveralCommands = false;
     }
 
     /**
@@ -177,7 +186,7 @@ final class Executor {
         if (keys.featureLevel() < FeatureLevels.LEVEL_4) {
             return run(action, database, number, at, isFull);
         }
-        boolean hasSeveralCommands = action instanceof Transaction transaction
+        hasSeveralCommands = action instanceof Transaction transaction
                 && transaction.commands().size() > 1;
         isUnderWay = hasSeveralCommands;
         Savepoint savepoint = Savepoint.open(keys, database);
@@ -308,6 +317,23 @@ final class Executor {
         @Override
         public boolean mustRollBack() {
             return rollsBack();
+        }
+
+        /**
+         * A lost transaction is replayed without the commands that failed at first. So one that fails now would leave
+         * it half applied. A script that fails after it has written may have done so at first too.
+         */
+        @Override
+        Reply writeStep(Command.Write write, int number, Args line) {
+            long before = keys.version();
+            Reply reply = super.writeStep(write, number, line);
+            if (isLostWrite
+                    && hasSeveralCommands
+                    && ScriptReport.removedFrom(reply) instanceof Reply.Failure failure
+                    && (!write.spec().has(Flag.RUNS_COMMANDS) || keys.version() == before)) {
+                var _ = keys.scriptWork().reachLimit(failure);
+            }
+            return reply;
         }
 
         /** A refusal of a script's command is harmless before its first write, and the script may catch it. */

@@ -123,7 +123,7 @@ final class Items {
         if (feeds.hasPending() && isFromNodes(item)) {
             feeds.append(at.epochMillis(), at.seed());
         }
-        executor.beginItem(in.at() - start);
+        executor.beginItem(in.at() - start, reader.restoreStamp() != Provenance.NONE);
         int database = reader.database();
         Residency residency = keys.residency();
         residency.enter(

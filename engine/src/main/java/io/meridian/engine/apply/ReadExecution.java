@@ -138,9 +138,7 @@ public class ReadExecution implements Execution {
                         keys.scriptWork().exceedsStepLimit(keys.workUnits())
                                 ? keys.scriptWork().reachLimit(READS_TOO_LONG)
                                 : budget.replicated(read.parser().parseAgain(line), keys.numbered(number));
-                    case Command.Write write ->
-                        budget.written(
-                                write(write.spec(), number, () -> write.parser().parseAgain(line)));
+                    case Command.Write write -> budget.written(writeStep(write, number, line));
                     case Command.Local _ ->
                         throw new CorruptEntryException("connection-local command in a transaction: " + line.textAt(0));
                 };
@@ -152,6 +150,11 @@ public class ReadExecution implements Execution {
             }
         }
         return reply;
+    }
+
+    /** Runs a write that a transaction has queued. */
+    Reply writeStep(Command.Write write, int number, Args line) {
+        return write(write.spec(), number, () -> write.parser().parseAgain(line));
     }
 
     /** Runs a script's command. Its reply is not charged here, because it counts towards the script's own memory. */
