@@ -16,6 +16,7 @@ import io.meridian.store.backup.ProgressListener;
 import io.meridian.store.backup.RecoveredSegments;
 import io.meridian.store.backup.RecoveredSleepers;
 import io.meridian.store.backup.Recovery;
+import io.meridian.store.backup.RestorePoint;
 import io.meridian.store.backup.Target;
 import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.StoreException;
@@ -273,7 +274,7 @@ final class CheckedRecovery {
     Map<Integer, List<String>> contested(String group, Recovery.Recovered recovered) throws IOException {
         Map<Integer, List<String>> contested = new TreeMap<>();
         for (Map.Entry<Integer, Layout> served :
-                layoutsServedBy(group, recovered.state()).entrySet()) {
+                layoutsServedBy(group, recovered.state(), recovered.millis()).entrySet()) {
             for (String other : allGroups) {
                 if (!other.equals(group) && movesOf(other).mayHaveLater(served.getKey(), served.getValue())) {
                     contested
@@ -289,11 +290,15 @@ final class CheckedRecovery {
      * By database, after unfinished moves are rolled back. Includes those that were created in the group after this
      * state, because their records would open them there again, empty.
      */
-    private Map<Integer, Layout> layoutsServedBy(String group, GroupState state) throws IOException {
+    private Map<Integer, Layout> layoutsServedBy(String group, GroupState state, long millis) throws IOException {
         GroupId own = newNameOf(group);
         List<KnownMoves> histories = new ArrayList<>();
         for (String any : allGroups) {
-            histories.add(movesOf(any));
+            // A database may have been created and deleted since, and the catalog be restored to a time in between.
+            boolean hasCatalog = Recovery.chosenFor(filesOf(any), RestorePoint.NEWEST)
+                    .filter(Recovery.Chosen::isMetadataGroup)
+                    .isPresent();
+            histories.add(hasCatalog ? KnownMoves.read(filesOf(any), millis) : movesOf(any));
         }
         Set<Integer> created = KnownMoves.createdIn(group, histories);
         ManagedContents managed = ManagedContents.of(state);
@@ -313,7 +318,7 @@ final class CheckedRecovery {
     private KnownMoves movesOf(String group) throws IOException {
         if (!knownMoves.containsKey(group)) {
             progressOf(group).report("looking for moves", 0, 0);
-            knownMoves.put(group, KnownMoves.read(filesOf(group)));
+            knownMoves.put(group, KnownMoves.read(filesOf(group), Long.MAX_VALUE));
         }
         return Objects.requireNonNull(knownMoves.get(group));
     }

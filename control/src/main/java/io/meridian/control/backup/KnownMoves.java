@@ -39,9 +39,10 @@ final class KnownMoves {
     private final BitSet dropped = new BitSet();
     private final ItemReader items = new ItemReader();
 
-    static KnownMoves read(GroupFiles files) throws IOException {
+    /** @param sinceMillis also finds what happened between this time and the last backup */
+    static KnownMoves read(GroupFiles files, long sinceMillis) throws IOException {
         KnownMoves moves = new KnownMoves();
-        Recovery.scanEnds(files, AllCommands.TABLE, moves::addHeader, moves::addEntry);
+        Recovery.scanEnds(files, sinceMillis, AllCommands.TABLE, moves::addHeader, moves::addEntry);
         return moves;
     }
 

@@ -19,7 +19,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -249,17 +249,24 @@ public final class Recovery {
     /**
      * Shows how each history of a group ends, without loading keys or applying entries: the header of its last usable
      * backup, and the entries after that. Skips damaged files, beyond which no restore gets either.
+     *
+     * @param sinceMillis earlier backups and their entries are shown too, back to this time
      */
     public static void scanEnds(
-            GroupFiles files, CommandTable commands, Consumer<GroupState> onHeader, Consumer<Bytes> onEntry)
+            GroupFiles files,
+            long sinceMillis,
+            CommandTable commands,
+            Consumer<GroupState> onHeader,
+            Consumer<Bytes> onEntry)
             throws IOException {
         record End(long incarnation, Position position) {}
         Inventory found = Inventory.read(files);
-        Set<End> scanned = new HashSet<>();
+        Map<End, Backup> scanned = new HashMap<>();
         for (Inventory.Coverage reach : found.coverages().reversed()) {
             Backup backup = reach.backup();
             End end = new End(backup.incarnation(), reach.end());
-            if (scanned.contains(end)) {
+            Backup later = scanned.get(end);
+            if (later != null && later.millis() <= sinceMillis) {
                 continue;
             }
             try {
@@ -271,9 +278,11 @@ public final class Recovery {
                 for (int part = 0; part < backup.entryParts(); part++) {
                     scanEntries(files, backup.names().entries(part), onEntry);
                 }
-                scanned.add(end);
+                scanned.put(end, backup);
                 for (Archive.Slice slice : found.archive(backup.incarnation()).slices(backup.position(), reach.end())) {
-                    scanEntries(files, slice.segment().name(), onEntry);
+                    if (later == null || slice.afterIndex() < later.position().index()) {
+                        scanEntries(files, slice.segment().name(), onEntry);
+                    }
                 }
             } catch (UnusableException | CorruptBytesException unusable) {
                 LOG.debug("backup {} in {} is not scanned to its end: {}", backup.id(), files, unusable.getMessage());

@@ -209,18 +209,26 @@ final class ManagedRestoreIT {
         try (LocalCluster cluster = LocalCluster.start(planOf(List.of("us"), 1), folder.resolve("old"))) {
             GroupFiles files = new GroupFiles(new FolderTarget(folder.resolve("saved")), "test", "us/0");
             backUp(cluster);
+            long before = System.currentTimeMillis();
             Tenant tenant = new Placements(cluster, "us-1").createDedicated("dedicated", "us");
 
             Await.until("the archive shows it", () -> createdIn("us/1", files).contains(tenant.id()));
             backUp(cluster);
             assertThat(createdIn("us/1", files)).containsExactly(tenant.id());
             assertThat(createdIn("us/0", files)).isEmpty();
+
+            new Tenants(cluster).on("us-1").delete(tenant.uuid());
+            new Placements(cluster, "us-1").awaitRemoved("us/1");
+            backUp(cluster);
+            assertThat(KnownMoves.createdIn("us/1", List.of(KnownMoves.read(files, before))))
+                    .as("a restore to before the creation of a deleted database")
+                    .containsExactly(tenant.id());
         }
     }
 
     private static Set<Integer> createdIn(String group, GroupFiles files) {
         try {
-            return KnownMoves.createdIn(group, List.of(KnownMoves.read(files)));
+            return KnownMoves.createdIn(group, List.of(KnownMoves.read(files, Long.MAX_VALUE)));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
