@@ -38,6 +38,9 @@ public final class AclUsers {
     /** In place of a user's presence flag, marks the item that holds the version. */
     private static final int VERSION_ITEM = 2;
 
+    /** The lower bits of a version, which count the ACL commands of a term. */
+    private static final int COUNT_BITS = 24;
+
     private static final long BYTES_MAX = 16L << 20;
     private static final Reply.Failure FULL =
             FailureKind.OOM.failure("the users of this database take more than 16 MiB: ACL DELUSER removes some");
@@ -106,14 +109,30 @@ public final class AclUsers {
         return memoryBytes;
     }
 
-    /** Rises with each ACL command from feature level 4, and orders the copies in a split database's further groups. */
+    /**
+     * Orders the copies in a split database's further groups. It consists of a term and a count of ACL commands, and is
+     * 0 below feature level 4.
+     */
     public long version() {
         return version;
     }
 
-    /** Raises the version above its current value and this one. Needs feature level 4. */
-    public void raiseVersionAbove(long other) {
-        version = Math.max(version, other) + 1;
+    /** The term of a {@link #version}. Within a term, a higher version includes the commands of a lower one. */
+    public static long termOf(long version) {
+        return version >>> COUNT_BITS;
+    }
+
+    /**
+     * Raises the version above those of any history that the group has lost. Such a history has left no trace of its
+     * terms, so they are taken from the agreed wall clock. Needs feature level 4.
+     */
+    public void startTerm(long wallSecond) {
+        version = Math.max(termOf(version) + 1, wallSecond) << COUNT_BITS;
+    }
+
+    /** Counts an ACL command. Needs feature level 4. */
+    public void raiseVersion() {
+        version++;
     }
 
     /** Finds a user by name. */

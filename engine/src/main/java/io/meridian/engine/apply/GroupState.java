@@ -496,6 +496,10 @@ public final class GroupState {
                     "the group is at level " + to + ", and this version of Meridian knows level "
                             + commands.levels().highest() + ": start " + introducedIn + " or newer");
         }
+        if (featureLevel() < FeatureLevels.LEVEL_4 && to >= FeatureLevels.LEVEL_4) {
+            // The group may continue from a state before the upgrade. A snapshot's ownerships are loaded later.
+            startTermsOfUsers();
+        }
         keys.featureLevel(Math.max(featureLevel(), to));
     }
 
@@ -521,20 +525,31 @@ public final class GroupState {
         } else if (incarnation == 0) {
             // A restored state keeps its seed, because its keys are hashed with it.
             incarnation = newIncarnation;
-            raiseLeaderEpochs(0);
+            raiseEpochs(0);
         }
     }
 
     void startEpoch(long number) {
         if (number != epoch()) {
-            raiseLeaderEpochs(number);
+            raiseEpochs(number);
         }
     }
 
-    private void raiseLeaderEpochs(long groupEpoch) {
+    private void raiseEpochs(long groupEpoch) {
         if (featureLevel() >= FeatureLevels.LEVEL_3) {
             keys.auxiliary().leaderEpochs().raiseAll(groupEpoch, keys.wallSecond(epochMillis));
         }
+        if (featureLevel() >= FeatureLevels.LEVEL_4) {
+            startTermsOfUsers();
+        }
+    }
+
+    private void startTermsOfUsers() {
+        keys.auxiliary().ownerships().all().forEach((database, ownership) -> {
+            if (ownership.sharesUsers()) {
+                keys.auxiliary().usersToChange(database).startTerm(keys.wallSecond(epochMillis));
+            }
+        });
     }
 
     GroupKeys keys() {

@@ -368,7 +368,7 @@ public final class AuxiliaryState {
     }
 
     /** A database's users, for modification by a log entry. Watchers are notified as for a changed key. */
-    AclUsers usersToChange(int database) {
+    public AclUsers usersToChange(int database) {
         effects.usersChanged(database);
         changedUsers.add(database);
         return users.computeIfAbsent(database, _ -> charged(database, new AclUsers()));

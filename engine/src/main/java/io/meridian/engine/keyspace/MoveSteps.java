@@ -308,6 +308,12 @@ public final class MoveSteps {
         if (isMainOfSplit(now) && (before == null || !isMainOfSplit(before))) {
             maintainTopicsNow();
         }
+        if (keys.featureLevel() >= FeatureLevels.LEVEL_4
+                && now.sharesUsers()
+                && (before == null || !before.sharesUsers())) {
+            // The copies may be from another main group, or from a history that this one has lost.
+            keys.auxiliary().usersToChange(database).startTerm(keys.wallSecond(nowMillis));
+        }
         return now;
     }
 

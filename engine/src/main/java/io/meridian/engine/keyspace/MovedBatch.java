@@ -37,7 +37,7 @@ import java.util.Queue;
  *       | 25 nonces                                    as in a snapshot, but added to the existing ones
  *       | 26 the last import                           see ImportProgress
  *       | 27 epoch:i64 nonces                          like 25, from a group that stays the main one
- *       | 28 users                                   a copy, for a group that does not become the main one
+ *       | 28 users                                   a copy, which replaces only an earlier one
  * </pre>
  */
 final class MovedBatch {

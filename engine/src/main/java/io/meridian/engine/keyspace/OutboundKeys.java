@@ -288,7 +288,12 @@ public final class OutboundKeys {
             batch.add(HiddenKeyspace.NUMBER, KeyEntry.absent(HiddenKeys.INCOMPLETE));
         }
         if (movesMain()) {
-            batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);
+            // While ACL commands run here, they may send the target a later copy than this batch has.
+            boolean isCopy =
+                    hasLevel4 && from.has(target) && !auxiliary.ownerships().isAt(database, KeyOwnership.Stage.LEFT);
+            batch.add(
+                    isCopy ? MovedBatch.COPY_OF_USERS : MovedBatch.USERS,
+                    auxiliary.users(database).copy()::writeTo);
             UsageByDay usage = auxiliary.usage(database).copy();
             batch.add(MovedBatch.USAGE, usage::writeTo);
             if (hasLevel3 && usage.hasExtras()) {

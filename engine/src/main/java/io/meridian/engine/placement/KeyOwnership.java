@@ -64,6 +64,11 @@ public record KeyOwnership(String group, Layout layout, Layout next, Stage stage
         return next.main().equals(group);
     }
 
+    /** Whether this group has the users, and others have copies of them. */
+    public boolean sharesUsers() {
+        return isMain() && next.isSplit();
+    }
+
     /**
      * The ownership of a restored group that serves no key until it has asked these groups, whose backups show later
      * moves (ADR 0065).

@@ -15,7 +15,9 @@ import io.meridian.engine.database.NonceTable.Verdict;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Provenance;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.acl.SignatureCommands;
 import io.meridian.engine.family.catalog.UserCopyCommands;
@@ -28,6 +30,8 @@ import io.meridian.engine.testing.Batches;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Used signatures, users and the last import follow the keys of a split database. */
 class MovedAuxiliaryStateTest {
@@ -62,6 +66,13 @@ class MovedAuxiliaryStateTest {
             Batches.write(batch, 0, 0, Args.of("SET", key, "v"));
             return Entries.apply(state, entries.clockOffset(NOW_SECONDS * 1_000, 0, batch), null, batch)
                     .getFirst();
+        }
+
+        void apply(Section section) {
+            EntryWriter writer = new EntryWriter();
+            writer.begin(NOW_SECONDS * 1_000, 1);
+            writer.add(section);
+            Entries.apply(state, writer.finish());
         }
 
         AclUsers users() {
@@ -172,19 +183,58 @@ class MovedAuxiliaryStateTest {
         assertThat(us.write(deleted, "b:c:k")).isEqualTo(Errors.USER_REVOKED);
     }
 
-    @Test
-    void aCopyOfUsersFromALostHistoryIsReplacedAfterARaise() {
-        Caller deleted = us.create("bob");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyOfUsersFromALostHistoryRefusesNoValidUser(boolean isRestore) {
+        Caller bob = us.create("bob");
         move("a:", us, eu);
         AclUsers lost = us.users().copy();
-        lost.raiseVersionAbove(9);
-        assertThat(List.of(eu.copy(lost), eu.copy(lost), us.copy(lost))).containsOnly(0L);
+        lost.remove(Bytes.of("bob"), Map.of());
+        lost.raiseVersion();
+        assertThat(eu.copy(lost)).isZero();
+        assertThat(eu.write(bob, "a:k")).isEqualTo(Errors.USER_REVOKED);
+
+        if (isRestore) {
+            us.state.resetForRestore();
+            us.apply(new Section.Genesis(7, 7));
+        } else {
+            us.apply(new Section.Epoch(1));
+        }
+
+        assertThat(eu.write(bob.at(us.users().version(), 0), "a:k")).isEqualTo(Reply.OK);
+    }
+
+    @Test
+    void theAbandonedMainGroupCannotReplaceACopyOfUsers() {
+        Caller deleted = us.create("bob");
+        move("a:", us, eu);
+        AclUsers abandoned = us.users().copy();
+        us.apply(new Section.Epoch(1));
         us.write(Args.of("ACL", "DELUSER", "bob"));
-
-        assertThat(eu.copy(us.users())).isEqualTo(10);
-        us.write(UserCopyCommands.raiseLine(10));
-
         assertThat(eu.copy(us.users())).isZero();
+
+        for (int command = 0; command < 5; command++) {
+            abandoned.raiseVersion();
+        }
+
+        assertThat(eu.copy(abandoned)).isEqualTo(us.users().version());
+        assertThat(eu.write(deleted.at(abandoned.version(), 0), "a:k")).isEqualTo(Errors.USER_REVOKED);
+    }
+
+    @Test
+    void anAbortedMoveOfTheMainGroupLeavesTheLaterCopyOfUsers() {
+        Caller deleted = us.create("bob");
+        move("a:", us, eu);
+        eu.step(Step.EXPECT, layout);
+        OutboundKeys outbound = us.state.beginOutboundKeys(0, layout, layout.moved(Bytes.EMPTY, eu.name), eu.name);
+        OutboundKeys.Batch overtaken = outbound.takeRound(us.state.epochMillis());
+        us.write(Args.of("ACL", "DELUSER", "bob"));
+        assertThat(eu.copy(us.users())).isZero();
+
+        eu.receive(overtaken);
+        outbound.close();
+        tidy();
+
         assertThat(eu.write(deleted, "a:k")).isEqualTo(Errors.USER_REVOKED);
     }
 

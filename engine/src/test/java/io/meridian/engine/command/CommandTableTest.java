@@ -105,7 +105,6 @@ class CommandTableTest {
                         "MERIDIAN|RECORD-RELEASE",
                         "MERIDIAN|TOPIC-REMOVE",
                         "MERIDIAN|USERS-COPY",
-                        "MERIDIAN|USERS-RAISE",
                         "MERIDIAN|DATABASE-DROP",
                         "MERIDIAN|DATABASE-UPDATE",
                         "MERIDIAN|RESTORE-CANCEL",

@@ -2,9 +2,11 @@
 package io.meridian.router.route;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.family.catalog.CatalogCommands;
 import io.meridian.engine.family.catalog.DatabaseStatus;
@@ -86,29 +88,18 @@ public final class UserCopies {
     private void copyFrom(String firstMain) throws InterruptedException, TimeoutException {
         Bytes status = read(firstMain, OpenDatabases.SYSTEM_ID, CatalogCommands.statusLine(database));
         KeyOwnership ownership = DatabaseStatus.decoded(status).ownership();
-        if (ownership == null || ownership.next().groups().equals(List.of(firstMain))) {
-            return;
-        }
-        Layout layout = ownership.next();
-        long keptVersion = copyToAll(layout);
-        if (keptVersion > 0) {
-            // That copy may be from a history that the main group has lost. One that a group keeps after the raise is
-            // from a concurrent command, and includes this change.
-            var _ = write(layout.main(), database, UserCopyCommands.raiseLine(keptVersion));
-            entries.clear();
-            var _ = copyToAll(layout);
+        if (ownership != null && ownership.next().isSplit()) {
+            copyToAll(ownership.next());
         }
     }
 
-    /** Returns the highest {@link Copied#keptVersion}. It goes on to the other groups if one fails. */
-    private long copyToAll(Layout layout) throws InterruptedException, TimeoutException {
-        if (!layout.isSplit()) {
-            return 0;
-        }
-        Args line = UserCopyCommands.copyLine(database, read(layout.main(), database, USERS));
+    /** A group that fails does not keep the others from their copies. */
+    private void copyToAll(Layout layout) throws InterruptedException, TimeoutException {
+        Bytes users = read(layout.main(), database, USERS);
+        long term = AclUsers.termOf(AclUsers.readFrom(new ByteReader(users)).version());
+        Args line = UserCopyCommands.copyLine(database, users);
         Set<String> seen = new HashSet<>(List.of(layout.main()));
         Queue<String> left = new ArrayDeque<>(layout.groups());
-        long keptVersion = 0;
         TimeoutException failure = null;
         for (String group = left.poll(); group != null; group = left.poll()) {
             if (!seen.add(group) || isBelowLevel(group)) {
@@ -117,7 +108,11 @@ public final class UserCopies {
             try {
                 InternalProposer.Result result = write(group, OpenDatabases.SYSTEM_ID, line);
                 Copied copied = Copied.of(result.reply());
-                keptVersion = Math.max(keptVersion, copied.keptVersion());
+                // A later copy of the same term is from a concurrent command, and includes this change.
+                if (AclUsers.termOf(copied.keptVersion()) > term) {
+                    failure = new TimeoutException("group " + group
+                            + " has the users from after a failover, restore or move of group " + layout.main());
+                }
                 left.addAll(groupsOf(copied.status().ownership()));
                 entries.add(new FailoverSafety(reader, result.entry()));
             } catch (TimeoutException failed) {
@@ -127,7 +122,6 @@ public final class UserCopies {
         if (failure != null) {
             throw failure;
         }
-        return keptVersion;
     }
 
     private boolean isBelowLevel(String group) {

@@ -190,7 +190,7 @@ public final class AclCommands {
 
     private static void raiseVersion(Keyspace keys) {
         if (keys.featureLevel() >= FeatureLevels.LEVEL_4) {
-            keys.usersToChange().raiseVersionAbove(0);
+            keys.usersToChange().raiseVersion();
         }
     }
 

@@ -18,18 +18,15 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Replay;
 import java.util.List;
 
-/** The internal commands that copy a split database's users from its main group to its further groups. */
+/** The internal command that copies a split database's users from its main group to its further groups. */
 public final class UserCopyCommands {
     private static final String SINCE = "0.4.0";
 
-    /** They are flagged as removals, so that a full disk keeps no user's access. */
+    /** It is flagged as a removal, so that a full disk keeps no user's access. */
     private static final Flag[] FLAGS = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.REMOVES};
 
-    static final List<Command> ALL = List.of(
-            MERIDIAN.write("MERIDIAN|USERS-COPY", 4, NONE, SINCE, UserCopyCommands::copy, FLAGS)
-                    .onReplay(Replay.IGNORED)
-                    .atLevel(FeatureLevels.LEVEL_4),
-            MERIDIAN.write("MERIDIAN|USERS-RAISE", 3, NONE, SINCE, UserCopyCommands::raise, FLAGS)
+    static final List<Command> ALL =
+            List.of(MERIDIAN.write("MERIDIAN|USERS-COPY", 4, NONE, SINCE, UserCopyCommands::copy, FLAGS)
                     .onReplay(Replay.IGNORED)
                     .atLevel(FeatureLevels.LEVEL_4));
 
@@ -55,11 +52,6 @@ public final class UserCopyCommands {
         return Args.of(List.of(Bytes.of("MERIDIAN"), Bytes.of("USERS-COPY"), Bytes.of(Integer.toString(id)), users));
     }
 
-    /** Builds the command for {@link AclUsers#raiseVersionAbove}. It is sent with the database's id. */
-    public static Args raiseLine(long version) {
-        return Args.of("MERIDIAN", "USERS-RAISE", Long.toString(version));
-    }
-
     private static Mutation copy(Args args) {
         int id = CatalogCommands.idAt(args);
         Bytes encoded = args.bytesAt(3);
@@ -73,14 +65,6 @@ public final class UserCopyCommands {
             long keptVersion = keys.databaseSteps().copyUsers(id, AclUsers.readFrom(new ByteReader(encoded)));
             return new Reply.Array(List.of(
                     Reply.Int.of(keptVersion), DatabaseStatus.of(keys, id).toReply()));
-        };
-    }
-
-    private static Mutation raise(Args args) {
-        long version = args.longAt(2);
-        return (keys, _) -> {
-            keys.usersToChange().raiseVersionAbove(version);
-            return Reply.OK;
         };
     }
 }
