@@ -228,11 +228,15 @@ public final class ManagedDatabases {
         return updated;
     }
 
+    /** A group that this node does not hear from counts as upgraded, or a revocation would not wait for it. */
     private boolean hasLevel4(DatabaseRecord record) {
-        return Stream.concat(Stream.of(groups.metadataGroup()), copies.servingGroups(record).stream())
-                .allMatch(group -> groups.route(group)
+        return groups.route(groups.metadataGroup())
                         .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_4)
-                        .isPresent());
+                        .isPresent()
+                && copies.servingGroups(record).stream()
+                        .flatMap(group -> groups.route(group).stream())
+                        .noneMatch(route ->
+                                route.view().hasState() && route.view().featureLevel() < FeatureLevels.LEVEL_4);
     }
 
     /**
