@@ -8,6 +8,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.ItemReader;
@@ -172,6 +173,9 @@ public record LostWrite(
 
     private LostWrite encoded(List<Transaction.Step> steps) {
         CommandBatch batch = new CommandBatch(id.origin(), id.sequence());
+        // A replay holds back the writes of a caller that has been revoked.
+        Caller caller = CommandCodec.provenanceOf(item).caller();
+        batch.provenance(caller == null ? null : new Provenance(Provenance.NONE, Provenance.NONE, caller));
         batch.transaction(database, new Transaction(List.of(), steps, content.idempotencyKey()), false);
         return read(id, new ByteReader(batch.bytes().toBytes()));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.proto.PlacementRecord;
 import io.meridian.router.acl.SigningKey;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
@@ -178,27 +179,15 @@ final class PartitionedAccessIT {
             ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
             // Node eu-1 has no replica of this database, and reaches its group but not the metadata group.
             Tenant tenant = tenants.create("ap-1", Tenants.draft("shop", "us").setOwner("alice"));
-            JsonNode credential = alice.post(
-                            "/v2/kafka/credential",
-                            "{'credential_name':'c','cluster_id':'%s','topic':'*','permissions':'ALL'}"
-                                    .formatted(tenant.uuid()))
-                    .ok();
-            String login = credential.get("username").asText() + ":"
-                    + credential.get("password").asText();
-            ManagementClient producer = new ManagementClient(
-                    cluster.restUrl("eu-1"),
-                    Map.of(
-                            "Authorization",
-                            "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8))));
+            JsonNode credential = createCredential(alice, tenant);
+            ManagementClient producer = producer(cluster, "eu-1", credential);
             Await.until(
                     "the credential works", () -> producer.get("/produce/t/a").status() == 200);
             try (Client client = tenants.client("eu-1", tenant)) {
                 assertThat(client.run("SET k v")).isEqualTo("OK");
                 cluster.cut("ap", "eu");
 
-                alice.delete("/v2/kafka/credential/"
-                                + credential.get("credential_id").asText())
-                        .ok();
+                alice.delete(pathOf(credential)).ok();
 
                 assertThat(producer.get("/produce/t/b").status()).isEqualTo(503);
                 assertThat(client.run("SET k w")).isEqualTo("OK");
@@ -213,7 +202,107 @@ final class PartitionedAccessIT {
             cluster.endCuts();
             ManagementClient caughtUp = rest(cluster, "eu-1", tenant.token());
             Await.until("the node has caught up", () -> caughtUp.get("/set/k/y").status() == 200);
+
+            cluster.cut("ap", "eu");
+            alice.send("PATCH", "/v2/redis/database/" + tenant.uuid(), "{'requires_signature':true}")
+                    .ok();
+
+            caughtUp.get("/set/k/z").fails(503, "access rules");
         }
+    }
+
+    @Test
+    void theDeletionOfAKafkaCredentialIsUnconfirmedWhileItsDatabaseIsDown() throws Exception {
+        ClusterPlan plan =
+                ClusterPlan.threeRegions(1).with(ManagementClient.SETTINGS).withKafka();
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            Tenant tenant = new Tenants(cluster)
+                    .create("ap-1", Tenants.draft("shop", "us").setOwner("alice"));
+            String path = pathOf(createCredential(ManagementClient.of(cluster, "ap-1", "alice"), tenant));
+            cluster.kill("us-1");
+            // After a restart, the node does not know the feature level of the database's group.
+            cluster.kill("ap-1");
+            cluster.start("ap-1");
+            Await.until(
+                    "the metadata group is back",
+                    () -> cluster.isServing("ap-1")
+                            && cluster.node("ap-1").catalog().records().trySync());
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+
+            alice.delete(path).fails(504, "repeat the request when the group");
+            alice.delete(path).fails(504, "repeat the request when the group");
+
+            cluster.start("us-1");
+            Await.until("the repetition confirms it", () -> alice.delete(path).status() == 404);
+        }
+    }
+
+    @Test
+    void theLostWritesOfADeletedKafkaCredentialWaitForAReview() throws Exception {
+        String management = ManagementClient.SETTINGS.substring(ManagementClient.SETTINGS.indexOf("management:"));
+        try (LocalCluster cluster =
+                        LocalCluster.start(TWO_REGIONS.with(management).withKafka(), folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            Tenant tenant = tenants.create(
+                    "ap-1",
+                    Tenants.draft("shop", "ap")
+                            .setOwner("alice")
+                            .mergePlacement(PlacementRecord.newBuilder()
+                                    .addReadRegions("eu")
+                                    .build()));
+            JsonNode deleted = createCredential(ManagementClient.of(cluster, "ap-1", "alice"), tenant);
+            ManagementClient producer = producer(cluster, "ap-1", deleted);
+            Await.until(
+                    "the credential works", () -> producer.get("/produce/t/a").status() == 200);
+            try (Client client = tenants.client("ap-1", tenant)) {
+                assertThat(client.pipeline(List.of("SET k v", "WAITAOF 1 1 30000")))
+                        .endsWith("[1, 1]");
+                cluster.kill("eu-1");
+                producer.get("/produce/t/b").ok();
+                assertThat(client.run("INCR n")).isEqualTo("1");
+            }
+            cluster.kill("ap-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+            cluster.start("ap-1");
+            Path store = folder.resolve("ap-1/store");
+            Await.until(
+                    "the old leader has set its replica aside", () -> Files.isDirectory(LostFolder.parentIn(store)));
+            cluster.awaitServing();
+            ManagementClient alice = ManagementClient.of(cluster, "eu-1", "alice");
+            Await.until(
+                    "the credential is deleted",
+                    () -> alice.delete(pathOf(deleted)).status() == 404);
+
+            String replay = "replay-lost?database=" + tenant.name();
+            assertThat(operator.runUntilIncomplete("ap-1", replay + "&run=1"))
+                    .contains("--include revoked", "replayed 1 writes");
+            assertThat(operator.runUntilDone("ap-1", replay + "&run=2&include=revoked"))
+                    .contains("replayed 1 writes");
+        }
+    }
+
+    private static JsonNode createCredential(ManagementClient owner, Tenant tenant) {
+        return owner.post(
+                        "/v2/kafka/credential",
+                        "{'credential_name':'c','cluster_id':'%s','topic':'*','permissions':'ALL'}"
+                                .formatted(tenant.uuid()))
+                .ok();
+    }
+
+    private static String pathOf(JsonNode credential) {
+        return "/v2/kafka/credential/" + credential.get("credential_id").asText();
+    }
+
+    private static ManagementClient producer(LocalCluster cluster, String node, JsonNode credential) {
+        String login = credential.get("username").asText() + ":"
+                + credential.get("password").asText();
+        return new ManagementClient(
+                cluster.restUrl(node),
+                Map.of(
+                        "Authorization",
+                        "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8))));
     }
 
     @Test
