@@ -131,7 +131,7 @@ final class ReplicaParts {
                         new ReplicaRepair.Owner(
                                 group,
                                 folder::epoch,
-                                replica::appliedIndex,
+                                this::deliveredIndex,
                                 owner::isCaughtUp,
                                 this::refusedBytes,
                                 segmentQuorum),
@@ -268,6 +268,11 @@ final class ReplicaParts {
 
     private long refusedBytes() {
         return raft.isStarted() ? raft.guard().bytesRefusedAsLearner() : 0;
+    }
+
+    /** Unlike the applied index, it passes an entry only once its records are written or skipped. */
+    private long deliveredIndex() {
+        return progress.deliveredIndex();
     }
 
     private boolean isOnDisk(long index) {

@@ -321,7 +321,8 @@ final class Executor {
 
         /**
          * A lost transaction is replayed without the commands that failed at first. So one that fails now would leave
-         * it half applied. A script that fails after it has written may have done so at first too.
+         * it half applied. A script that fails after it has written may have done so at first too. Internal
+         * commands, such as the batches of one Produce request, succeed or fail on their own.
          */
         @Override
         Reply writeStep(Command.Write write, int number, Args line) {
@@ -329,6 +330,7 @@ final class Executor {
             Reply reply = super.writeStep(write, number, line);
             if (isLostWrite
                     && hasSeveralCommands
+                    && !write.spec().has(Flag.FROM_NODES)
                     && ScriptReport.removedFrom(reply) instanceof Reply.Failure failure
                     && (!write.spec().has(Flag.RUNS_COMMANDS) || keys.version() == before)) {
                 var _ = keys.scriptWork().reachLimit(failure);

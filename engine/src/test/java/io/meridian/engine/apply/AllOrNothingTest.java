@@ -10,11 +10,16 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.testing.Batches;
+import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
+import io.meridian.engine.topic.model.Topic;
+import io.meridian.engine.topic.model.TopicLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -163,6 +168,23 @@ final class AllOrNothingTest {
         assertRefused(transferAround(List.of(line)));
         assertThat(run("EVAL redis.call('decrby','from',100)" + call + " 0")).isInstanceOf(Reply.Failure.class);
         assertUnchanged();
+    }
+
+    private Reply replayDebitWith(Args other) {
+        CommandBatch batch = new CommandBatch(1, ++sequence);
+        batch.provenance(new Provenance(Provenance.NONE, Provenance.NONE, null, Provenance.restoreStampOf(0, 0)));
+        Transaction.Step debit = new Transaction.Queued(0, Args.of("DECRBY", "from", "100"));
+        batch.transaction(0, new Transaction(List.of(), List.of(debit, new Transaction.Queued(0, other))), false);
+        return run(batch);
+    }
+
+    @Test
+    void aLostTransactionIsRolledBackIfAClientsWriteFailsButNotIfAnAddedOneDoes() {
+        assertRefused(replayDebitWith(Args.of("INCR", "list")));
+
+        Reply reply = replayDebitWith(TopicCommands.lineOf(new DeleteTopic(Topic.Ref.of("gone")), TopicLimits.DEFAULT));
+
+        assertThat(((Reply.Array) reply).items()).startsWith(Reply.ZERO).last().isInstanceOf(Reply.Failure.class);
     }
 
     @Test
