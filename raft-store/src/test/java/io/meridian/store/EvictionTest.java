@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,16 +83,15 @@ final class EvictionTest {
     @Tag("long")
     void recentlyReadKeysAreNotEvicted() throws Exception {
         try (StoreCluster cluster = cluster(List.of("a"), List.of(), rules(EvictionPolicy.ALLKEYS_LRU))) {
-            Random random = new Random(5);
             fill(cluster, 0, 5_000, "");
-            // The LRU clock has a resolution of one second.
-            int second = cluster.running("a").store().seconds();
-            eventually("another second", () -> cluster.running("a").store().seconds() > second + 1);
             for (int i = 0; i < 11; i++) {
-                fill(cluster, 5_000 + 1_000 * i, 1_000, "");
-                for (int j = 0; j < 2_000; j++) {
-                    var _ = TestClient.read(cluster.leader(), "GET k" + random.nextInt(500));
+                // The LRU clock has a resolution of one second, so keys that are written in the same second tie.
+                int second = cluster.running("a").store().seconds();
+                eventually("another second", () -> cluster.running("a").store().seconds() > second);
+                for (int key = 0; key < 500; key++) {
+                    var _ = TestClient.read(cluster.leader(), "GET k" + key);
                 }
+                fill(cluster, 5_000 + 1_000 * i, 1_000, "");
             }
 
             long read = present(cluster, 0, 500);
