@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,11 +230,15 @@ final class StagedRestoresIT {
                         "the restore has failed",
                         () -> client.run("SET later 1").equals("OK"));
             }
-            for (String node : List.of("us-1", "us-2", "us-3")) {
-                SleepScheduler sleep = cluster.node(node).store().sleep();
-                Await.until("the old contents have slept on " + node, () -> sleep.sleeps() > 0);
-                assertThat(sleep.sleeps()).as("no client woke them").isOne();
-            }
+            // A follower needs room only if the restore gets far enough before it fails.
+            List<SleepScheduler> nodes = Stream.of("us-1", "us-2", "us-3")
+                    .map(node -> cluster.node(node).store().sleep())
+                    .toList();
+            assertThat(nodes)
+                    .map(SleepScheduler::sleeps)
+                    .as("no client woke them")
+                    .contains(1L)
+                    .isSubsetOf(0L, 1L);
             assertThat(database.run("us-1", "DBSIZE", "STRLEN k99")).containsExactly("101", "400000");
             Await.until(
                     "the failure is recorded",
@@ -242,6 +247,7 @@ final class StagedRestoresIT {
             Files.write(lastChunk, content);
             database.restore(backup);
             assertThat(database.run("us-1", "DBSIZE", "EXISTS later")).containsExactly("100", "0");
+            Await.until("they have slept on each node", () -> nodes.stream().allMatch(node -> node.sleeps() > 0));
         }
     }
 
