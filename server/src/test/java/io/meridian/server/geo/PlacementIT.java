@@ -158,6 +158,15 @@ final class PlacementIT {
             Await.until(
                     "the move starts",
                     () -> atLeader.locationOf(moving).modifyingState().equals("moving"));
+            // A delete checks the router's copy of the topology, which follows a moment later.
+            Await.until(
+                    "the router knows of the move",
+                    () -> cluster.node("ap-1")
+                            .catalog()
+                            .groups()
+                            .topology()
+                            .move()
+                            .isPresent());
 
             assertThat(atLeader.locationOf(queued).modifyingState()).isEqualTo("queued");
             assertThatThrownBy(() -> tenants.on("ap-1").delete(moving.uuid()))
