@@ -41,8 +41,8 @@ class MemoryAccountTest {
                 String[] words = line.split("\t", 3);
                 // The JVM does not report the unused ends of regions, which are a quarter for arrays of 1 MiB.
                 double reportedBytes = Long.parseLong(words[2]) / (words[0].endsWith("of 1 MiB") ? 0.75 : 1);
-                // Tables shrink only when they are half empty.
-                int tolerance = words[0].endsWith("removed") ? 15 : 10;
+                // Tables shrink only when they are half empty. The accounting omits 8 bytes per list for its journal.
+                int tolerance = words[0].matches(".*removed|lists of 5 elements") ? 15 : 10;
                 // Replies depend on the accounting, so it still includes a header that a string in a slab lacks.
                 int excess = words[0].matches("(tiny strings|strings that end).*") ? 35 : tolerance;
                 all.assertThat(100 * Long.parseLong(words[1]) / reportedBytes)
