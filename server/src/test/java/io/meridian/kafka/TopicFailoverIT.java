@@ -24,6 +24,7 @@ import io.meridian.store.lost.LostFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,19 +114,25 @@ final class TopicFailoverIT {
         }
     }
 
-    @Test
-    void aMemberCannotCommitAPositionFromTheLostHistory() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void membersJoinAgainAndContinueFromTheSurvivingOffsets(String protocol) throws Exception {
         ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS));
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             RelocatedTopic.create(cluster, "ap-1", Map.of());
             KafkaRest rest = KafkaRest.of(cluster, "ap-1");
             rest.produce(NAME, 0, "kept");
-            try (KafkaConsumer<String, String> consumer = KafkaClients.of(cluster, "ap-1")
-                    .with("group.id", "g")
-                    .with("enable.auto.commit", "false")
-                    .with("session.timeout.ms", "300000")
-                    .consumer()) {
+            KafkaClients members = KafkaClients.of(cluster, "ap-1")
+                    .with("group.protocol", protocol)
+                    .with("enable.auto.commit", "false");
+            if (protocol.equals("classic")) {
+                members = members.with("session.timeout.ms", "300000");
+            }
+            try (KafkaConsumer<String, String> consumer =
+                            members.with("group.id", "g").consumer();
+                    KafkaConsumer<String, String> ofLostGroup =
+                            members.with("group.id", "lost").consumer()) {
                 consumer.subscribe(List.of(NAME));
                 assertThat(poll(consumer, 1)).containsExactly("kept");
                 consumer.commitSync();
@@ -134,6 +141,8 @@ final class TopicFailoverIT {
                 cluster.cut("ap", "eu");
                 rest.produce(NAME, 0, "lost");
                 assertThat(poll(consumer, 2)).containsExactly("last", "lost");
+                ofLostGroup.subscribe(List.of(NAME));
+                assertThat(poll(ofLostGroup, 3)).containsExactly("kept", "last", "lost");
                 operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
                 KafkaRest.of(cluster, "eu-1").produce(NAME, 0, "new");
                 cluster.endCuts();
@@ -143,12 +152,31 @@ final class TopicFailoverIT {
                                 && operator.post("eu-1", "doctor").body().contains("set-aside"));
                 cluster.awaitServing();
 
-                // Like many applications, it passes no leader epoch.
-                assertThatThrownBy(() -> consumer.commitSync(Map.of(PARTITION, new OffsetAndMetadata(3))))
-                        .isInstanceOf(CommitFailedException.class);
-                assertThat(poll(consumer, 2)).containsExactly("last", "new");
+                // A member with KIP-848 may have joined again already, in the background.
+                if (protocol.equals("classic")) {
+                    assertCannotCommit(consumer);
+                    assertCannotCommit(ofLostGroup);
+                }
+                awaitSuffix(consumer, List.of("last", "new"));
+                awaitSuffix(ofLostGroup, List.of("kept", "last", "new"));
             }
         }
+    }
+
+    /** Like many applications, it passes no leader epoch. */
+    private static void assertCannotCommit(KafkaConsumer<String, String> member) {
+        assertThatThrownBy(() -> member.commitSync(Map.of(PARTITION, new OffsetAndMetadata(3))))
+                .isInstanceOf(CommitFailedException.class);
+    }
+
+    /** A member may detect the truncation, and read on from there, before it learns that it must join again. */
+    private static void awaitSuffix(KafkaConsumer<String, String> member, List<String> suffix) {
+        List<String> values = new ArrayList<>();
+        while (!values.contains(suffix.getFirst()) || !values.getLast().equals(suffix.getLast())) {
+            values.addAll(poll(member, 1));
+        }
+        assertThat(values).endsWith(suffix.toArray(String[]::new));
+        member.commitSync();
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -159,7 +160,11 @@ final class Shard implements AutoCloseable {
         try {
             start(call);
         } catch (ApiException refused) {
-            round.whenStored(() -> call.response().completeExceptionally(refused));
+            // A failover or a restore may have removed the group. Clients treat that as fatal, but can join again.
+            ApiException error = refused instanceof GroupIdNotFoundException && call.isFromMember()
+                    ? Errors.UNKNOWN_MEMBER_ID.exception("the member is no longer in the group, and must join again")
+                    : refused;
+            round.whenStored(() -> call.response().completeExceptionally(error));
         }
     }
 

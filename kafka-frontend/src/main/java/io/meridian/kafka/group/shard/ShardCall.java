@@ -72,6 +72,13 @@ record ShardCall(ShardRequest request, ApiMessage data, CompletableFuture<Bytes>
         };
     }
 
+    /** Whether this is a commit or a KIP-848 heartbeat of a client that has joined the group. */
+    boolean isFromMember() {
+        return data instanceof ConsumerGroupHeartbeatRequestData heartbeat
+                ? heartbeat.memberEpoch() > 0
+                : isCommit() && simpleGroup().isEmpty();
+    }
+
     boolean isCommit() {
         return data instanceof OffsetCommitRequestData || data instanceof TxnOffsetCommitRequestData;
     }
