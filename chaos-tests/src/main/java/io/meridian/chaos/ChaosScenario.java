@@ -225,6 +225,7 @@ public final class ChaosScenario {
     }
 
     private void finish(Workload workload, List<Injection> injected) throws IOException {
+        nodes.awaitReachable();
         edges.ifPresent(all -> verdicts.putAll(all.checkAtRest(recorder.operations())));
         changes.ifPresent(operator -> verdicts.putAll(operator.checkAtRest()));
         verdicts.put("digests", nodes.checkDigests());

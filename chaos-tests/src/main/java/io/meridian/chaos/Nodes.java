@@ -75,6 +75,13 @@ record Nodes(Cluster cluster, List<String> members) {
         return System.nanoTime() - startNanos < FAST_WRITE.toNanos();
     }
 
+    /** A replaced voter may vote before its client ports are open. The digest check names a node that stays away. */
+    void awaitReachable() {
+        var _ = Await.until(
+                CATCH_UP_TIMEOUT,
+                () -> members.stream().noneMatch(node -> digestsOf(node).isEmpty()));
+    }
+
     /** Compares the digests once all replicas have reached the same index. Requires that writes have stopped. */
     Verdict checkDigests() {
         List<ReplicaDigest> digests = new ArrayList<>();
