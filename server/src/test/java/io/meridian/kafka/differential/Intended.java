@@ -84,6 +84,11 @@ enum Intended {
             "ListOffsets .* again]: absent \\| .*INVALID_REQUEST.*",
             "IncrementalAlterConfigs .* again]: .*INVALID_REQUEST.* \\| absent"),
 
+    /** A failover or a restore can remove a group that has members. Kafka's error would be fatal to them. */
+    MEMBER_OF_UNKNOWN_GROUP(
+            Scope.EVERYWHERE,
+            "(OffsetCommit|TxnOffsetCommit|ConsumerGroupHeartbeat) .*errorCode: GROUP_ID_NOT_FOUND \\| UNKNOWN_MEMBER_ID"),
+
     /**
      * For a resent batch, Kafka reports the producer's timestamp as the append time. The protocol specifies -1 for
      * topics with CreateTime.
