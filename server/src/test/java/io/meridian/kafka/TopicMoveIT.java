@@ -182,6 +182,8 @@ final class TopicMoveIT {
         try (LocalCluster cluster = LocalCluster.start(TWO_REGIONS, folder);
                 Operator operator = new Operator(cluster)) {
             RelocatedTopic.create(cluster, NODE, Map.of());
+            // The move does not wait for a learner, whose one chunk may therefore hold a whole segment, but not two.
+            KafkaRest.of(cluster, NODE).produce("other", 0, "x".repeat(1_000));
             int count = moveWithStalledRepair(cluster, operator, NODE, "eu/0");
             Await.until(
                     "the doctor names the region",
@@ -190,7 +192,8 @@ final class TopicMoveIT {
 
             cluster.kill("eu-1");
             assertThat(operator.runUntilDone(NODE, "fail-over?from=eu&to=ap&dry-run"))
-                    .contains("group eu/0: the source replica lacks 1 segments", "RECORDS MAY BE LOST");
+                    .containsPattern("group eu/0: the source replica lacks [12] segments")
+                    .contains("RECORDS MAY BE LOST");
             operator.runUntilDone(NODE, "fail-over?from=eu&to=ap&run=2&accept-loss");
             assertValues(cluster, NODE, numbers(count));
         }
