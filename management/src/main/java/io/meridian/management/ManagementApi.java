@@ -78,7 +78,8 @@ public final class ManagementApi {
         this.lookup = new DatabaseLookup(databases);
         Principals principals = new Principals(accounts, operators, directory.keys(), directory.teams());
         this.dataAccess = new DataAccess(lookup, node.credentials());
-        Logins logins = new Logins(principals, new TokenPrincipals(node.credentials(), databases), store, node.audit());
+        TokenPrincipals tokens = new TokenPrincipals(node.credentials(), databases, node.states()::queueUserId);
+        Logins logins = new Logins(principals, tokens, store, node.audit());
         this.dispatcher = new ApiDispatcher(logins, store, trail, node.audit());
 
         Optional<SigningKeys> signingKeys = node.credentials().signed().signingKeys();

@@ -241,6 +241,22 @@ final class GatewayIT {
     }
 
     @Test
+    void theConsolePortTakesATokenInQstashsForm() {
+        String database = "/v2/redis/database/" + queue.tenant().uuid();
+        ManagementClient client = management("alice")
+                .with("Authorization", "Bearer " + queue.client().token());
+
+        client.get(database + "/qstash" + DLQ).ok();
+        assertThat(client.get(database).ok().get("rest_token").asText())
+                .isEqualTo(queue.tenant().token());
+        client.with(
+                        "Authorization",
+                        "Bearer " + new QueueToken("other", queue.tenant().token()).text())
+                .get(database)
+                .fails(401, "this database's token is wrong");
+    }
+
+    @Test
     void theConsolePortServesTheApiWithItsOwnCredentials() {
         ManagementClient alice = management("alice");
         String database = ManagementClient.pathOf(alice.post(

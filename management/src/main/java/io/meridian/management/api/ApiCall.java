@@ -11,6 +11,7 @@ import io.meridian.http.Request;
 import io.meridian.management.audit.AuditAction;
 import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Principal;
+import io.meridian.management.identity.TokenPrincipals;
 import io.meridian.proto.AuditEntryRecord;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -70,7 +71,7 @@ public final class ApiCall {
 
     /** The database's token with which the caller has authenticated, if it has. */
     public Optional<String> sentToken() {
-        return principal.token().flatMap(_ -> Logins.bearerToken(request));
+        return principal.token().flatMap(_ -> Logins.bearerToken(request)).map(TokenPrincipals::unwrap);
     }
 
     /** Fetches the latest records, which the dispatcher does not do for {@code USE_DATA}. */

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param name empty for a bearer token
  * @param isGenerated whether the secret has the form of an API key that was created at run time
- * @param isDatabaseToken whether it has the form of a managed database's token
+ * @param isDatabaseToken whether it has the form of a managed database's token, alone or in QStash's form
  */
 public record Credential(Optional<String> name, AccessToken secret, boolean isGenerated, boolean isDatabaseToken) {
     /** Parses a header that is given as one character per byte; empty if it is malformed. */
@@ -22,7 +22,8 @@ public record Credential(Optional<String> name, AccessToken secret, boolean isGe
                         given.user(),
                         AccessToken.of(given.secretBytes()),
                         ApiKeys.isKey(given.secret()),
-                        DatabaseToken.idOf(Bytes.of(given.secret())).isPresent()));
+                        DatabaseToken.idOf(Bytes.of(TokenPrincipals.unwrap(given.secret())))
+                                .isPresent()));
     }
 
     /** Hides the name too, because users sometimes swap it with the secret. */

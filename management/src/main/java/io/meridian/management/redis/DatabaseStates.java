@@ -2,6 +2,7 @@
 package io.meridian.management.redis;
 
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import java.util.List;
@@ -28,7 +29,7 @@ public interface DatabaseStates {
     QueueLimits queueLimits(DatabaseRecord record);
 
     /** The {@code UserID} in the tokens of its queue. */
-    String queueUserId(DatabaseRecord record);
+    String queueUserId(Database database);
 
     /** Whether this node serves queues. */
     boolean servesQueues();

@@ -7,6 +7,7 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.region.RegionNames;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.queue.common.QueueToken;
@@ -71,7 +72,7 @@ public record QueueUsers(ManagedDatabases databases, DatabaseViews views, Databa
     }
 
     private String wrap(DatabaseRecord record, String token) {
-        return new QueueToken(states.queueUserId(record), token).text();
+        return new QueueToken(states.queueUserId(Database.of(record)), token).text();
     }
 
     /** The word that the database was given for its home, unless only another one is a region of QStash. */

@@ -84,8 +84,8 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
     }
 
     @Override
-    public String queueUserId(DatabaseRecord record) {
-        return serving.queue().userIds().of(Database.of(record));
+    public String queueUserId(Database database) {
+        return serving.queue().userIds().of(database);
     }
 
     @Override
