@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.meridian.kafka.fetch.OffsetLookup;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Program;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -26,7 +30,10 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -109,7 +116,7 @@ class FetchRulesIT {
                     .isEmpty();
 
             RequestHeader waiting =
-                    other.send(consumer.fetchRequest(0).setMinBytes(2_500).setMaxWaitMs(600_000), 12);
+                    other.send(consumer.fetchRequest(0).setMinBytes(2_500).setMaxWaitMs(800_000), 12);
             IntStream.range(0, 3).forEach(_ -> producer.produce(batchOf(1_000)));
 
             assertThat(offsetsOf(consumer.fetched(waiting))).containsExactly(0L, 1L, 2L);
@@ -197,6 +204,53 @@ class FetchRulesIT {
                         .map(end -> tuple(Errors.forCode(end.errorCode()), end.endOffset()))
                         .containsExactly(tuple(Errors.NONE, 2L), tuple(Errors.UNKNOWN_LEADER_EPOCH, -1L));
             }
+        }
+    }
+
+    /** Compaction removes the last record of the first two segments: a whole batch, and the end of one. */
+    private static RawPartition compacted(RawKafka raw) {
+        RawPartition partition = RawPartition.create(
+                raw, Map.of("cleanup.policy", "compact", "segment.bytes", "1048576", "min.cleanable.dirty.ratio", "0"));
+        SimpleRecord hot = new SimpleRecord(new byte[] {0}, new byte[1]);
+        IntFunction<SimpleRecord> large = key -> new SimpleRecord(new byte[] {(byte) key}, new byte[600_000]);
+        Stream.of(
+                        List.of(large.apply(1)),
+                        List.of(hot),
+                        List.of(large.apply(2), hot),
+                        List.of(large.apply(3), hot),
+                        List.of(large.apply(4)))
+                .forEach(records -> partition.produce(
+                        MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new))));
+        Await.until(
+                "both segments are compacted",
+                () -> !offsetsOf(partition.fetch(0)).contains(1L)
+                        && !offsetsOf(partition.fetch(2)).contains(3L));
+        return partition;
+    }
+
+    @Test
+    void aFetchAtTheCompactedEndOfASegmentReturnsTheNextRecord() {
+        try (RawKafka raw = kafka.clients().raw()) {
+            RawPartition partition = compacted(raw);
+
+            assertThat(offsetsOf(partition.fetch(1))).containsExactly(2L);
+            assertThat(offsetsOf(partition.fetch(3))).containsExactly(4L, 5L);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void kafkajsReadsACompactedTopicToItsEnd() {
+        try (RawKafka raw = kafka.clients().raw()) {
+            Program.requireNode()
+                    .runChecks(
+                            "js/kafka-compacted.mjs",
+                            1,
+                            Map.of(
+                                    "KAFKA_BOOTSTRAP",
+                                    kafka.clients().bootstrap(),
+                                    "KAFKA_TOPIC",
+                                    compacted(raw).topic()));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.record.Batches;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -77,7 +78,10 @@ final class BatchLoader {
         long wanted = 0;
         for (int i = 0; i < found.size(); i++) {
             if (hasRecords(positions.get(i), found.get(i))) {
-                long stored = found.get(i).state().segment().orElseThrow().length();
+                ReadPartitions.Result state = found.get(i).state();
+                Segment segment = state.segment().orElseThrow();
+                // The read may move on to a later segment.
+                long stored = segment.endOffset() < limitOf(state, options) ? BYTES_MAX : segment.length();
                 wanted += Math.clamp(positions.get(i).bytesMax(), 0, stored);
             }
         }
@@ -90,18 +94,9 @@ final class BatchLoader {
         for (int i = 0; i < found.size(); i++) {
             FetchedBatches each = found.get(i);
             try {
-                loaded.add(
-                        hasRecords(positions.get(i), each)
-                                ? new FetchedBatches(Errors.NONE, each.state(), read(positions.get(i), each.state()))
-                                : each);
+                loaded.add(hasRecords(positions.get(i), each) ? readRecords(positions.get(i), each.state()) : each);
             } catch (NoSuchFileException _) {
                 return Optional.empty();
-            } catch (LostSegmentException _) {
-                if (!isCurrent(positions.get(i), each.state().segment().orElseThrow())) {
-                    return Optional.empty();
-                }
-                // Consumers report this error, whereas they would retry any other one silently and forever.
-                loaded.add(FetchedBatches.failed(Errors.CORRUPT_MESSAGE));
             } catch (IOException unreadable) {
                 loaded.add(FetchedBatches.failed(
                         KafkaErrors.of(unreadable, ApiKeys.FETCH).error()));
@@ -112,21 +107,53 @@ final class BatchLoader {
 
     /** Whether the latest state has this segment at a position. A lagging replica may name a deleted one. */
     private boolean isCurrent(FetchPosition position, Segment segment) {
-        ReadPartitions.Position at =
-                new ReadPartitions.Position(position.topic(), position.partition(), position.offset());
-        return session.readLinearizable(new ReadPartitions(List.of(at)))
+        return session.readLinearizable(queryOf(position))
                 .getFirst()
                 .segment()
                 .filter(latest -> latest.id() == segment.id())
                 .isPresent();
     }
 
-    private Bytes read(FetchPosition position, ReadPartitions.Result state) throws IOException {
-        int bytesMax = Math.clamp(position.bytesMax(), 0, leftBytes);
-        Bytes batches = read(state.segment().orElseThrow(), position.offset(), limitOf(state, options), bytesMax);
-        leftBytes = Math.max(0, leftBytes - batches.length());
-        isEmpty &= batches.isEmpty();
-        return batches;
+    private static ReadPartitions queryOf(FetchPosition position) {
+        return new ReadPartitions(
+                List.of(new ReadPartitions.Position(position.topic(), position.partition(), position.offset())));
+    }
+
+    /**
+     * Skips batches in which compaction has left no record from the position on, because kafkajs advances only by
+     * records. If nothing follows them, they are returned: they take other consumers to the end of the partition.
+     */
+    private FetchedBatches readRecords(FetchPosition position, ReadPartitions.Result state) throws IOException {
+        while (true) {
+            Segment segment = state.segment().orElseThrow();
+            Bytes batches;
+            try {
+                int bytesMax = Math.clamp(position.bytesMax(), 0, leftBytes);
+                batches = read(segment, position.offset(), limitOf(state, options), bytesMax);
+            } catch (LostSegmentException _) {
+                if (!isCurrent(position, segment)) {
+                    throw new NoSuchFileException("segment " + segment.id());
+                }
+                // Consumers report this error, whereas they would retry any other one silently and forever.
+                return FetchedBatches.failed(Errors.CORRUPT_MESSAGE);
+            }
+            if (!batches.isEmpty() && !Batches.hasRecordFrom(batches, position.offset())) {
+                long endOffset =
+                        BatchHeader.of(Batches.split(batches).getLast()).endOffset();
+                position = new FetchPosition(
+                        position.topic(), position.partition(), endOffset, position.bytesMax(), position.leaderEpoch());
+                ReadPartitions.Result later = session.read(queryOf(position)).getFirst();
+                if (later.topicNumber() == state.topicNumber()
+                        && later.epoch() == state.epoch()
+                        && estimateBytes(position, later, options) > 0) {
+                    state = later;
+                    continue;
+                }
+            }
+            leftBytes = Math.max(0, leftBytes - batches.length());
+            isEmpty &= batches.isEmpty();
+            return new FetchedBatches(Errors.NONE, state, batches);
+        }
     }
 
     private Bytes read(Segment segment, long fromOffset, long untilOffset, int bytesMax) throws IOException {

@@ -31,6 +31,31 @@ public final class Batches {
         return batches;
     }
 
+    /** Whether a run of complete batches has a record or a marker at an offset or after it. */
+    public static boolean hasRecordFrom(Bytes stored, long offset) {
+        for (int from = 0; from < stored.length(); ) {
+            BatchHeader header = BatchHeader.of(stored.slice(from, stored.length()));
+            // Only a batch that compaction has thinned may have to be decoded.
+            if (header.recordCount() > 0
+                    && (header.baseOffset() + header.recordCount() > offset
+                            || lastOffsetOf(stored.slice(from, from + header.totalBytes())) >= offset)) {
+                return true;
+            }
+            from += header.totalBytes();
+        }
+        return false;
+    }
+
+    private static long lastOffsetOf(Bytes batch) {
+        long last = -1;
+        try (RecordCursor cursor = RecordCursor.open(batch)) {
+            while (cursor.next()) {
+                last = cursor.offset();
+            }
+        }
+        return last;
+    }
+
     /** Whether a transaction's marker commits it, rather than aborting it. */
     public static boolean isCommit(Bytes controlBatch) {
         try (RecordCursor cursor = RecordCursor.open(controlBatch)) {
