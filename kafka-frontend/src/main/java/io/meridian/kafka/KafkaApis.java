@@ -4,6 +4,7 @@ package io.meridian.kafka;
 import io.meridian.kafka.admin.AdminApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.cluster.Brokers;
 import io.meridian.kafka.cluster.ClusterApis;
 import io.meridian.kafka.fetch.FetchApi;
 import io.meridian.kafka.fetch.OffsetApis;
@@ -28,11 +29,11 @@ public final class KafkaApis {
 
         // The cluster and the administration of topics.
         apis.addAll(ClusterApis.of(node));
-        apis.addAll(AdminApis.of(node));
+        apis.addAll(AdminApis.of(node, call -> Brokers.of(node, call)::isReplicaOf));
 
         // Consumer groups.
         apis.add(FindCoordinator.api(node));
-        apis.addAll(new GroupApis(groups).all());
+        apis.addAll(new GroupApis(node, groups).all());
 
         // Producer ids and transactions.
         apis.addAll(TransactionApis.ALL);

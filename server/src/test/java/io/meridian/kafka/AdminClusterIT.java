@@ -22,8 +22,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -232,6 +238,46 @@ class AdminClusterIT {
             assertThat(Files.readAllLines(audit))
                     .anyMatch(line -> line.contains("CreateTopics mine partitions=2") && line.contains("done"))
                     .anyMatch(line -> line.contains("DeleteTopics theirs") && line.contains("denied"));
+        }
+    }
+
+    @Test
+    void whatClientsAskOfAllBrokersIsListedOnce() throws Exception {
+        try (LocalCluster cluster = start(KafkaFixture.plan(ClusterPlan.oneRegion(4)));
+                Admin admin = KafkaClients.of(cluster, "us-1").admin()) {
+            create(cluster, "us-1", new NewTopic("t", 1, (short) 3));
+            TopicPartition partition = new TopicPartition("t", 0);
+            admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            List<String> nodes = cluster.plan().nodes();
+            Await.until(
+                    "the nodes are connected",
+                    () -> nodes.stream()
+                            .allMatch(node -> brokersOf(new TopicProbe(cluster, node).metadata(ALL_TOPICS))
+                                            .size()
+                                    == 4));
+
+            int listed = 0;
+            int replicas = 0;
+            for (String node : nodes) {
+                try (RawKafka raw = KafkaClients.of(cluster, node).raw()) {
+                    listed += raw.call(new ListGroupsRequestData(), 5, ListGroupsResponseData.class)
+                            .groups()
+                            .size();
+                    replicas += raw.call(
+                                    new DescribeLogDirsRequestData().setTopics(null),
+                                    4,
+                                    DescribeLogDirsResponseData.class)
+                            .results()
+                            .getFirst()
+                            .topics()
+                            .size();
+                }
+            }
+            assertThat(listed).isOne();
+            assertThat(replicas).as("as many as Metadata names").isEqualTo(3);
+            assertThat(admin.listGroups().all().get()).hasSize(1);
         }
     }
 }

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.admin;
 
+import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.api.KafkaApi;
+import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaNode;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -18,7 +22,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class AdminApis {
     private AdminApis() {}
 
-    public static List<KafkaApi> of(KafkaNode node) {
+    /** Builds the APIs. {@code replicas} tells which partitions a request's broker is a replica of. */
+    public static List<KafkaApi> of(KafkaNode node, Function<KafkaCall, BiPredicate<Topic, Integer>> replicas) {
         TopicRequests topics = new TopicRequests(node);
         ConfigRequests configs = new ConfigRequests(node);
         return List.of(
@@ -27,7 +32,12 @@ public final class AdminApis {
                 KafkaApi.of(
                         ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequestData.class, topics::createPartitions),
                 KafkaApi.of(ApiKeys.DELETE_RECORDS, 0, 2, DeleteRecordsRequestData.class, topics::deleteRecords),
-                KafkaApi.of(ApiKeys.DESCRIBE_LOG_DIRS, 1, 4, DescribeLogDirsRequestData.class, topics::describeLogDirs),
+                KafkaApi.of(
+                        ApiKeys.DESCRIBE_LOG_DIRS,
+                        1,
+                        4,
+                        DescribeLogDirsRequestData.class,
+                        (call, request) -> topics.describeLogDirs(call, request, replicas.apply(call))),
                 KafkaApi.of(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequestData.class, configs::describe),
                 KafkaApi.of(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequestData.class, configs::alter),
                 KafkaApi.of(

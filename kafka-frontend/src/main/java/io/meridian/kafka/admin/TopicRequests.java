@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -234,7 +235,8 @@ record TopicRequests(KafkaNode node) {
     }
 
     /** Every broker reports all partitions. The directory's size is the database's disk quota, if it has one. */
-    DescribeLogDirsResponseData describeLogDirs(KafkaCall call, DescribeLogDirsRequestData request) {
+    DescribeLogDirsResponseData describeLogDirs(
+            KafkaCall call, DescribeLogDirsRequestData request, BiPredicate<Topic, Integer> isReplica) {
         var wanted = request.topics();
         DescribeLogDirsResult directory = new DescribeLogDirsResult().setLogDir(LOG_DIRECTORY);
         long usedBytes = 0;
@@ -254,7 +256,8 @@ record TopicRequests(KafkaNode node) {
                         .topics()
                         .add(new DescribeLogDirsTopic()
                                 .setName(overview.topic().name())
-                                .setPartitions(indexes.mapToObj(index -> new DescribeLogDirsPartition()
+                                .setPartitions(indexes.filter(index -> isReplica.test(overview.topic(), index))
+                                        .mapToObj(index -> new DescribeLogDirsPartition()
                                                 .setPartitionIndex(index)
                                                 .setPartitionSize(
                                                         partitions.get(index).bytes()))

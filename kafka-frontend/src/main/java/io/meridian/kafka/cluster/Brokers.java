@@ -32,11 +32,12 @@ import java.util.stream.IntStream;
  * <p>A broker's id is derived from its address, so all nodes agree on it without storing it. Nodes that share an
  * address are one broker, because librdkafka confuses brokers that differ only in their ids.
  *
+ * @param self the one that the client has asked
  * @param all in order of their ids; never empty
  * @param leaders those among which the database's partitions are spread; never empty
  * @param replicas those that have a replica of the database, or all if none has
  */
-public record Brokers(List<Broker> all, List<Broker> leaders, List<Broker> replicas) {
+public record Brokers(Broker self, List<Broker> all, List<Broker> leaders, List<Broker> replicas) {
     /** Java's consumer names its coordinator {@code Integer.MAX_VALUE - id}, which must not be another id. */
     private static final int IDS = 1_000_000;
 
@@ -71,11 +72,11 @@ public record Brokers(List<Broker> all, List<Broker> leaders, List<Broker> repli
                 members.add(new Member(address, hasReplica, id.name().equals(leader)));
             }
         });
-        return of(addresses.values(), members);
+        return of(Objects.requireNonNull(addresses.get(self)), addresses.values(), members);
     }
 
     /** @param addresses also of the nodes that are down, so that no id depends on which are up */
-    static Brokers of(Collection<HostPort> addresses, List<Member> members) {
+    static Brokers of(HostPort self, Collection<HostPort> addresses, List<Member> members) {
         Map<HostPort, Broker> byAddress = number(addresses);
         Function<Predicate<Member>, List<Broker>> select = wanted -> members.stream()
                 .filter(wanted)
@@ -87,7 +88,8 @@ public record Brokers(List<Broker> all, List<Broker> leaders, List<Broker> repli
         List<Broker> withReplica = select.apply(member -> member.hasReplica || member.leads);
         List<Broker> replicas = withReplica.isEmpty() ? all : withReplica;
         List<Broker> leader = select.apply(Member::leads);
-        return new Brokers(all, leader.isEmpty() ? replicas : leader, replicas);
+        return new Brokers(
+                Objects.requireNonNull(byAddress.get(self)), all, leader.isEmpty() ? replicas : leader, replicas);
     }
 
     private static Map<HostPort, Broker> number(Collection<HostPort> addresses) {
@@ -109,6 +111,17 @@ public record Brokers(List<Broker> all, List<Broker> leaders, List<Broker> repli
     /** The broker that is named as the controller, and as the coordinator of all groups and transactions. */
     public Broker coordinator(int database) {
         return leaders.get(Math.floorMod(database, leaders.size()));
+    }
+
+    /** Whether this broker is the coordinator. Clients ask all brokers for a list, so only that one may answer. */
+    public static boolean isCoordinator(KafkaNode node, KafkaCall call) {
+        Brokers brokers = of(node, call);
+        return brokers.self.equals(brokers.coordinator(call.session().access().databaseId()));
+    }
+
+    /** Whether Metadata names this broker as a replica of a partition. */
+    public boolean isReplicaOf(Topic topic, int partition) {
+        return replicasOf(topic, partition).contains(self.id());
     }
 
     /** The ids of a partition's replicas, starting with its leader. */

@@ -18,6 +18,8 @@ import static io.meridian.kafka.group.GroupApi.TXN_OFFSET_COMMIT;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaErrors;
+import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.cluster.Brokers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -52,11 +55,13 @@ import org.apache.kafka.common.requests.SyncGroupRequest;
 
 /** Adapts the {@link GroupRequests} to the versions of Kafka's requests. */
 public final class GroupApis {
+    private final KafkaNode node;
     private final GroupMembership membership;
     private final GroupOffsets offsets;
     private final GroupAdministration administration;
 
-    public GroupApis(GroupRequests coordinator) {
+    public GroupApis(KafkaNode node, GroupRequests coordinator) {
+        this.node = node;
         this.membership = coordinator.membership();
         this.offsets = coordinator.offsets();
         this.administration = coordinator.administration();
@@ -75,13 +80,19 @@ public final class GroupApis {
                 of(OFFSET_DELETE, OffsetDeleteRequestData.class, offsets::delete),
                 of(DESCRIBE_GROUPS, DescribeGroupsRequestData.class, administration::describe),
                 of(CONSUMER_GROUP_DESCRIBE, ConsumerGroupDescribeRequestData.class, administration::describe),
-                of(LIST_GROUPS, ListGroupsRequestData.class, administration::list),
+                LIST_GROUPS.servedBy(ListGroupsRequestData.class, this::list),
                 of(DELETE_GROUPS, DeleteGroupsRequestData.class, administration::delete));
     }
 
     private static <Q extends ApiMessage> KafkaApi of(
             GroupApi api, Class<Q> type, BiFunction<GroupCaller, Q, ApiMessage> handler) {
         return api.servedBy(type, (call, request) -> handler.apply(GroupCaller.of(call), request));
+    }
+
+    /** Every broker asks for the groups, so that during an election clients retry instead of finding none. */
+    private ApiMessage list(KafkaCall call, ListGroupsRequestData request) {
+        ListGroupsResponseData all = administration.list(GroupCaller.of(call), request);
+        return Brokers.isCoordinator(node, call) ? all : new ListGroupsResponseData().setErrorCode(all.errorCode());
     }
 
     private ApiMessage join(KafkaCall call, JoinGroupRequestData request) {

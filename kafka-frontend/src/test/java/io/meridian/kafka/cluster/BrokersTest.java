@@ -21,7 +21,7 @@ class BrokersTest {
     private static final Topic TOPIC = new Topic("t", new Topic.Id(1, 1), 6, TopicConfig.DEFAULT, 0);
 
     private static Brokers of(Member... members) {
-        return Brokers.of(List.of(A, B, C), List.of(members));
+        return Brokers.of(A, List.of(A, B, C), List.of(members));
     }
 
     private static List<String> leadingHosts(Brokers brokers) {
@@ -53,7 +53,8 @@ class BrokersTest {
 
     @Test
     void nodesBehindOneAddressAreOneBroker() {
-        Brokers brokers = Brokers.of(List.of(A, A, A), List.of(new Member(A, true, false), new Member(A, true, true)));
+        Brokers brokers =
+                Brokers.of(A, List.of(A, A, A), List.of(new Member(A, true, false), new Member(A, true, true)));
 
         assertThat(brokers.all())
                 .isEqualTo(of(new Member(A, false, false)).all())
@@ -66,11 +67,11 @@ class BrokersTest {
         HostPort one = new HostPort("Aa", 1);
         HostPort other = new HostPort("BB", 1);
         Member up = new Member(other, true, false);
-        List<Broker> both = Brokers.of(List.of(one, other), List.of(new Member(one, true, false), up))
+        List<Broker> both = Brokers.of(one, List.of(one, other), List.of(new Member(one, true, false), up))
                 .all();
 
         assertThat(both).extracting(Broker::id).hasSize(2).doesNotHaveDuplicates();
         assertThat(both)
-                .containsAll(Brokers.of(List.of(other, one), List.of(up)).all());
+                .containsAll(Brokers.of(one, List.of(other, one), List.of(up)).all());
     }
 }
