@@ -34,6 +34,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -228,6 +229,36 @@ class HandlersIT {
         try (HandlerPort port = HandlerPort.open(kafka.cluster(), KafkaFixture.NODE, 50);
                 RawKafka raw = port.connect()) {
             assertThat(raw.isClosedByBroker()).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSlowReaderGetsItsResponseAndOneThatStopsIsClosed() throws Exception {
+        int size = HandlerPort.BUDGET_BYTES / 2;
+        KafkaApi large = KafkaApi.of(
+                ApiKeys.SYNC_GROUP,
+                0,
+                5,
+                SyncGroupRequestData.class,
+                (_, _) -> new SyncGroupResponseData().setAssignment(new byte[size]));
+        try (HandlerPort port = open(large);
+                HandlerPort other = open(large);
+                RawKafka slow = port.connect();
+                RawKafka stopped = other.connect()) {
+            var _ = slow.send(new SyncGroupRequestData(), 3);
+            var _ = stopped.send(new SyncGroupRequestData(), 3);
+
+            // 40 KB/s for 35 s. The socket's buffers hold much more than that.
+            int read = 0;
+            for (int i = 0; i < 70; i++) {
+                read += slow.receiveBytes(20_000).length;
+                Thread.sleep(500);
+            }
+
+            assertThat(read + slow.receiveBytes(size - read).length).isEqualTo(size);
+            Await.until("the unread response is dropped", () -> other.server().heldBytes() == 0);
+            assertThat(stopped.receiveBytes(size).length).isLessThan(size);
         }
     }
 }

@@ -59,13 +59,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     /** As in Kafka. It slows down a client that retries, and hides how long the check of its password took. */
     private static final long FAILED_LOGIN_DELAY_MILLIS = 100;
 
-    /** How long a response may stay unread, and a request may hold budget that others wait for. */
+    /** How long a client may read nothing of its responses, and a request may hold budget that others wait for. */
     private static final long STALL_MILLIS = 15_000;
 
     private final PortContext port;
     private final Channel channel;
     private final LoopContext loop;
     private final FrameReader frames;
+    private final WriteTimeout writeTimeout;
     // The requests whose responses have not been passed to the socket, in order.
     private final ArrayDeque<Slot> slots = new ArrayDeque<>();
     private @Nullable Open open;
@@ -105,6 +106,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         this.port = port;
         this.channel = channel;
         this.loop = port.node().router().loopContext(channel.eventLoop());
+        this.writeTimeout = new WriteTimeout(channel, STALL_MILLIS);
         this.frames = new FrameReader(
                 port.node().router().requestBudget(),
                 () -> open().session.access().map(Access::databaseId).orElse(0),
@@ -382,14 +384,12 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         ChannelFuture written = channel.writeAndFlush(frame);
         var _ = written.addListener(result -> {
             exchange.releaseResponse();
+            activeNanos = System.nanoTime();
             if (!result.isSuccess()) {
                 kill();
             }
         });
-        if (!written.isDone()) {
-            Future<?> timeout = schedule(this::kill, STALL_MILLIS);
-            var _ = written.addListener(_ -> timeout.cancel(false));
-        }
+        writeTimeout.watch();
     }
 
     @Override
@@ -403,7 +403,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
 
     private void checkDeadline() {
         long idleMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - activeNanos);
-        long leftMillis = port.limits().idleMillis() - (slots.isEmpty() ? idleMillis : 0);
+        long leftMillis =
+                port.limits().idleMillis() - (slots.isEmpty() && !writeTimeout.hasUnwrittenOutput() ? idleMillis : 0);
         if (leftMillis <= 0
                 || open().session.access().map(Access::isProvisional).orElse(true)) {
             kill();
