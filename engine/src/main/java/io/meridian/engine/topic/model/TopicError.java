@@ -35,7 +35,8 @@ public enum TopicError {
     CONCURRENT_TRANSACTIONS,
     OPERATION_NOT_ATTEMPTED,
     NOT_COORDINATOR,
-    KAFKA_STORAGE_ERROR;
+    KAFKA_STORAGE_ERROR,
+    UNKNOWN_PRODUCER_ID;
 
     /** The error of one part of a request, such as one partition. */
     public record Refusal(TopicError error, String reason) {

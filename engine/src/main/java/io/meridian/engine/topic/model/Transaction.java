@@ -26,7 +26,7 @@ public record Transaction(Owner owner, Status status, long number, long dueMilli
     /**
      * The only producer that may use a transactional id.
      *
-     * @param previous what it had before it bumped its own epoch, by which a retry of that request is recognized
+     * @param previous what it had before it bumped its own epoch or timed out. With that, it may ask for the new one
      * @param leaderEpoch of the database, when the producer got its epoch
      */
     public record Owner(ProducerEpoch producer, Optional<ProducerEpoch> previous, int leaderEpoch, int timeoutMillis) {}

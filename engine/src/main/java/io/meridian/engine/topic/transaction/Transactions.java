@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.transaction;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.topic.OpenTransactions;
 import io.meridian.engine.topic.PartitionLog;
 import io.meridian.engine.topic.TopicState;
@@ -117,6 +118,10 @@ final class Transactions {
     }
 
     void addPartitions(String id, ProducerEpoch producer, List<PartitionLog> logs) {
+        if (hasTimedOut(id, producer)) {
+            // Unlike PRODUCER_FENCED, it makes the producer abort and ask for its new epoch (KIP-360).
+            throw TopicError.UNKNOWN_PRODUCER_ID.because("the producer's last transaction has timed out");
+        }
         Transaction open = begin(id, producer);
         int growth = 0;
         for (PartitionLog log : logs) {
@@ -154,6 +159,9 @@ final class Transactions {
 
     /** Returns whether the transaction was open. Repeating its outcome is not an error. */
     boolean end(String id, ProducerEpoch producer, long number, boolean isCommit) {
+        if (!isCommit && hasTimedOut(id, producer)) {
+            return false;
+        }
         Transaction known = ownedBy(id, producer);
         Status outcome = isCommit ? Status.COMMITTED : Status.ABORTED;
         if (known.isOpen()) {
@@ -182,10 +190,31 @@ final class Transactions {
                 return;
             }
             Transaction late = ids.find(id).orElseThrow();
-            var _ = fence(id, late, Optional.empty(), late.owner().timeoutMillis());
+            timeOut(id, late);
             bytes += ROW_BYTES + late.bytes();
         }
         state.maintainBy(state.nowMillis());
+    }
+
+    /** The new epoch is kept for the same producer, unless a failover may have lost a successor of it. */
+    private void timeOut(String id, Transaction late) {
+        Owner owner = late.owner();
+        if (state.featureLevel() >= FeatureLevels.LEVEL_4 && isOfThisLeaderEpoch(owner)) {
+            var _ = fence(id, late, Optional.of(owner.producer()), owner.timeoutMillis());
+            saveIdle(id, ids.find(id).orElseThrow().owner(), Status.ABORTED);
+        } else {
+            var _ = fence(id, late, Optional.empty(), owner.timeoutMillis());
+        }
+    }
+
+    /** Whether a timeout has replaced this epoch, and no other producer has taken the id since. */
+    private boolean hasTimedOut(String id, ProducerEpoch producer) {
+        return state.featureLevel() >= FeatureLevels.LEVEL_4
+                && ids.find(id)
+                        .filter(known -> known.status() == Status.ABORTED
+                                && known.owner().previous().equals(Optional.of(producer))
+                                && isOfThisLeaderEpoch(known.owner()))
+                        .isPresent();
     }
 
     private Transaction ownedBy(String id, ProducerEpoch producer) {
