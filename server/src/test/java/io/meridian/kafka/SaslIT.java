@@ -17,6 +17,7 @@ import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -156,12 +157,35 @@ class SaslIT {
                     .asString()
                     .contains("wrong name or password");
         }
-        assertThat(names.stream().map(this::saltAndIterationsFor).distinct()).hasSize(1);
         try (Admin admin = new SaslUser(tenant.name(), "wrong")
                 .on(kafka.clients(), SHA_512)
                 .admin()) {
             assertThatThrownBy(() -> admin.listTopics().names().get())
                     .hasCauseInstanceOf(SaslAuthenticationException.class);
+        }
+    }
+
+    @Test
+    void eachUserHasASaltOfItsOwnWhichAllItsPasswordsShare() {
+        Tenant tenant = kafka.newTenant();
+        String ann = KafkaFixture.unique("ann");
+        String bob = KafkaFixture.unique("bob");
+        try (Client redis = kafka.cluster().client(KafkaFixture.NODE)) {
+            for (String rules : List.of(ann + " on >first", bob + " on >first", ann + " >second")) {
+                assertThat(redis.run("ACL SETUSER " + rules)).isEqualTo("OK");
+            }
+        }
+        List<String> names = List.of(ann, bob, tenant.name(), kafka.newTenant().name(), "nobody", "nobody-else");
+
+        List<String> salts = names.stream().map(this::saltAndIterationsFor).toList();
+
+        assertThat(salts).doesNotHaveDuplicates().noneMatch(salt -> salt.contains("bWVyaWRpYW4gc2NyYW0gMQ"));
+        assertThat(names.stream().map(this::saltAndIterationsFor)).isEqualTo(salts);
+        for (String password : List.of("first", "second")) {
+            try (Admin admin =
+                    new SaslUser(ann, password).on(kafka.clients(), SHA_512).admin()) {
+                assertThat(admin.describeCluster().clusterId()).succeedsWithin(Duration.ofMinutes(1));
+            }
         }
     }
 

@@ -36,11 +36,17 @@ final class TokenIssuer {
         // A plain counter would repeat a generation, and so its tokens, after a failover has lost a rotation.
         record.setTokenGeneration(Math.max(record.getTokenGeneration() + 1, System.currentTimeMillis()));
         Map<String, String> tokens = new HashMap<>();
+        // A database's name alone logs in with any of these tokens, so they share a salt. A rotation keeps it, because
+        // a node that lags names the salt before it learns of the new tokens.
+        Bytes salt = record.getUsersList().stream()
+                .flatMap(user -> ScramKeys.from(user.getScramKeys()).salt().stream())
+                .findFirst()
+                .orElseGet(ScramKeys::newSalt);
         for (UserRecord.Builder user : record.getUsersBuilderList()) {
             String token = derive(record, user.getName()).orElseGet(() -> randomToken(record.getId()));
             user.setTokenSha256(AccessToken.of(token).sha256());
             if (!user.getName().equals(User.QUEUE_READER) || !DatabaseIds.isCreated(record.getId())) {
-                user.setScramKeys(ScramKeys.of(Bytes.of(token)).stored());
+                user.setScramKeys(ScramKeys.of(Bytes.of(token), salt).stored());
             }
             tokens.put(user.getName(), token);
         }

@@ -2,6 +2,7 @@
 package io.meridian.router.acl;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.acl.AclUser;
 import io.meridian.metadata.AccessToken;
@@ -9,13 +10,17 @@ import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.DatabaseToken;
 import io.meridian.metadata.User;
+import io.meridian.metadata.scram.Scram;
 import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.RouterErrors;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +43,7 @@ public final class SaslLogins {
     private final Catalog catalog;
     private final ActiveUsers users;
     private final CatalogRefreshes refreshes;
+    private final Bytes decoyKey = ScramKeys.newSalt();
     private volatile Optional<ScramDerivations> derivations = Optional.empty();
 
     /** Tests whether the client has one of a user's passwords. */
@@ -102,12 +108,59 @@ public final class SaslLogins {
      * @param isProven whether the proof was made with the password of these keys
      */
     public Optional<Access> open(String name, String attempt, Predicate<ScramKeys> isProven) {
-        String login = withoutLevel(name);
         Proof proof = (database, user) -> scramKeysOf(database, user).entrySet().stream()
                 .filter(keys -> isProven.test(keys.getValue()))
                 .map(Map.Entry::getKey)
                 .findFirst();
-        return find(login, attempt, proof).or(() -> login.contains("/") ? Optional.empty() : findUser(login, proof));
+        String login = withoutLevel(name);
+        return find(login, attempt, proof).or(() -> findUser(login, proof));
+    }
+
+    /**
+     * The salt for a SCRAM login: the one that all passwords have for which the name may stand, or else the common one.
+     * A name without passwords gets a salt too, which stays the same while the node runs.
+     *
+     * @param attempt as for {@link #open(String, String, Predicate)}
+     */
+    public Bytes saltOf(String name, String attempt) {
+        String login = withoutLevel(name);
+        Set<Bytes> salts = new HashSet<>();
+        Proof collect = (database, user) -> {
+            scramKeysOf(database, user)
+                    .values()
+                    .forEach(keys -> salts.add(keys.salt().orElse(Scram.SALT)));
+            return Optional.empty();
+        };
+        try {
+            var _ = findKnown(login, collect);
+            var _ = findUser(login, collect);
+            if (salts.isEmpty()) {
+                // This node may not have heard of the database or the user yet.
+                var _ = find(login, attempt, collect);
+            }
+        } catch (CommandException undecided) {
+            if (undecided.reply().equals(RouterErrors.LOOKUP_PENDING)) {
+                throw undecided;
+            }
+            // Some passwords are not known yet, and this salt fits all.
+            return Scram.SALT;
+        }
+        if (salts.isEmpty()) {
+            return Bytes.of(Hmac.sha256(decoyKey.toArray(), Bytes.of(login).toArray()))
+                    .slice(0, decoyKey.length());
+        }
+        return salts.size() == 1 ? salts.iterator().next() : Scram.SALT;
+    }
+
+    /** The salt of a user's other passwords, or a new one. */
+    public Bytes saltForNewPassword(int databaseId, Bytes name) {
+        return catalog.find(databaseId).stream()
+                .flatMap(database -> Stream.ofNullable(
+                                users.of(database).current().all().get(name))
+                        .flatMap(user -> scramKeysOf(database, user).values().stream()))
+                .flatMap(keys -> keys.salt().stream())
+                .findFirst()
+                .orElseGet(ScramKeys::newSalt);
     }
 
     private static String withoutLevel(String name) {
@@ -117,16 +170,20 @@ public final class SaslLogins {
 
     /** Tries the database that a login name starts with. */
     private Optional<Access> find(String login, String attempt, Proof proof) {
+        return refreshes.lookUp(attempt, managedId(databaseIn(login)), () -> findKnown(login, proof));
+    }
+
+    /** The same without a refresh of the catalog. */
+    private Optional<Access> findKnown(String login, Proof proof) {
         int slash = login.indexOf('/');
-        String named = slash < 0 ? login : login.substring(0, slash);
-        return refreshes.lookUp(
-                attempt,
-                managedId(named),
-                () -> databaseOf(named)
-                        .flatMap(database -> findIn(
-                                database,
-                                slash < 0 ? impliedUsers(database) : List.of(login.substring(slash + 1)),
-                                proof)));
+        return databaseOf(databaseIn(login))
+                .flatMap(database -> findIn(
+                        database, slash < 0 ? impliedUsers(database) : List.of(login.substring(slash + 1)), proof));
+    }
+
+    private static String databaseIn(String login) {
+        int slash = login.indexOf('/');
+        return slash < 0 ? login : login.substring(0, slash);
     }
 
     private Optional<Database> databaseOf(String named) {
@@ -155,6 +212,9 @@ public final class SaslLogins {
     }
 
     private Optional<Access> findUser(String user, Proof proof) {
+        if (user.contains("/")) {
+            return Optional.empty();
+        }
         Optional<Database> implied = catalog.configured().size() == 1
                 ? catalog.find(catalog.configured().getFirst().id())
                 : catalog.anonymous();

@@ -28,19 +28,20 @@ public final class ScramDerivations {
     private final Map<Integer, CompletableFuture<?>> latest = new ConcurrentHashMap<>();
 
     /** Derives the encoded keys of passwords. Both maps are by digest. */
-    public synchronized CompletableFuture<Map<String, Bytes>> derive(int database, Map<String, Bytes> passwords) {
+    public synchronized CompletableFuture<Map<String, Bytes>> derive(
+            int database, Map<String, Bytes> passwords, Bytes salt) {
         CompletableFuture<Map<String, Bytes>> derived = latest.getOrDefault(
                         database, CompletableFuture.completedFuture(null))
-                .handleAsync((_, _) -> keysOf(passwords), thread);
+                .handleAsync((_, _) -> keysOf(passwords, salt), thread);
         latest.put(database, derived);
         var _ = derived.whenComplete((_, _) -> latest.remove(database, derived));
         return derived;
     }
 
-    private static Map<String, Bytes> keysOf(Map<String, Bytes> passwords) {
+    private static Map<String, Bytes> keysOf(Map<String, Bytes> passwords, Bytes salt) {
         Map<String, Bytes> keys = new HashMap<>();
-        passwords.forEach(
-                (digest, password) -> keys.put(digest, ScramKeys.of(password).encoded()));
+        passwords.forEach((digest, password) ->
+                keys.put(digest, ScramKeys.of(password, salt).encoded()));
         return keys;
     }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * so the command waits. Confined to the event loop.
  */
 public final class NewPasswords {
+    private static final int USER = 2;
     private static final int FIRST_RULE = 3;
 
     private final ClientContext client;
@@ -29,6 +30,7 @@ public final class NewPasswords {
     private final Login login;
     private final SaslLogins sasl;
     // The keys for the latest command with passwords, which may be offered several times.
+    private Bytes user = Bytes.EMPTY;
     private Set<String> digests = Set.of();
     private CompletableFuture<Map<String, Bytes>> keys = CompletableFuture.completedFuture(Map.of());
 
@@ -59,9 +61,10 @@ public final class NewPasswords {
         if (!keys.isDone()) {
             return false;
         }
-        if (!digests.equals(passwords.keySet())) {
+        if (!digests.equals(passwords.keySet()) || !user.equals(line.bytesAt(USER))) {
+            user = line.bytesAt(USER).copy();
             digests = Set.copyOf(passwords.keySet());
-            keys = derivations.derive(login.databaseId(), passwords);
+            keys = derivations.derive(login.databaseId(), passwords, sasl.saltForNewPassword(login.databaseId(), user));
             var _ = keys.whenComplete((_, _) -> client.loop().run(client.backpressure()::releaseIfAllAnswered));
             return false;
         }

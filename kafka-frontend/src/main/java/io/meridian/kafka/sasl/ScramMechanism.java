@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** SCRAM (RFC 5802, section 7) without channel binding. No user is looked up before the client's proof. */
+/** SCRAM (RFC 5802, section 7) without channel binding. */
 final class ScramMechanism implements SaslMechanism {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int NONCE_BYTES = 24;
@@ -27,13 +27,16 @@ final class ScramMechanism implements SaslMechanism {
 
     private final Scram scram;
     private final SaslLogins logins;
+    // Also identifies the login when a message is evaluated again.
+    private final String serverNonce = newNonce();
     private @Nullable FirstRound first;
 
     /**
      * @param header the GS2 header in base64, as the client must repeat it
      * @param messages the start of the AuthMessage
      */
-    private record FirstRound(String name, String header, String clientNonce, String serverNonce, String messages) {
+    private record FirstRound(
+            String name, Bytes salt, String header, String clientNonce, String serverNonce, String messages) {
         /** Before version 2.6.1, librdkafka puts its own nonce before the combined one. */
         boolean isRepeatedBy(String nonce) {
             return nonce.equals(clientNonce + serverNonce) || nonce.equals(clientNonce + clientNonce + serverNonce);
@@ -60,13 +63,13 @@ final class ScramMechanism implements SaslMechanism {
         if (identity != null && !identity.equals(parts.group("name"))) {
             return new Step.Malformed("the authorization identity must be empty, or equal to the name");
         }
-        byte[] random = new byte[NONCE_BYTES];
-        RANDOM.nextBytes(random);
-        String serverNonce = HexFormat.of().formatHex(random);
-        String challenge = "r=" + parts.group("nonce") + serverNonce + ",s=" + base64(Scram.SALT.toArray()) + ",i="
-                + Scram.ITERATIONS;
+        String name = parts.group("name").replace("=2C", ",").replace("=3D", "=");
+        Bytes salt = logins.saltOf(name, serverNonce);
+        String challenge =
+                "r=" + parts.group("nonce") + serverNonce + ",s=" + base64(salt.toArray()) + ",i=" + Scram.ITERATIONS;
         first = new FirstRound(
-                parts.group("name").replace("=2C", ",").replace("=3D", "="),
+                name,
+                salt,
                 base64(utf8(parts.group("header"))),
                 parts.group("nonce"),
                 serverNonce,
@@ -95,11 +98,17 @@ final class ScramMechanism implements SaslMechanism {
         return logins.open(
                         round.name,
                         round.serverNonce,
-                        keys -> keys.verify(scram, authMessage, proof)
+                        keys -> keys.verify(scram, round.salt, authMessage, proof)
                                 .map(signatures::add)
                                 .isPresent())
                 .<Step>map(access -> new Step.Proven(access, Bytes.of("v=" + base64(signatures.getFirst()))))
                 .orElseGet(() -> new Step.Denied(round.name));
+    }
+
+    private static String newNonce() {
+        byte[] random = new byte[NONCE_BYTES];
+        RANDOM.nextBytes(random);
+        return HexFormat.of().formatHex(random);
     }
 
     private static byte[] utf8(String text) {

@@ -7,20 +7,15 @@ import java.security.MessageDigest;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * The SCRAM mechanisms and their functions (RFC 5802, section 3).
- *
- * <p>All passwords have the same salt. The server's first message then depends on no user, so it reveals none, and one
- * proof can be tried on each password of a user. A random salt would not protect the stored keys, because the
- * password's unsalted digest is stored next to them.
- */
+/** The SCRAM mechanisms and their functions (RFC 5802, section 3). */
 public enum Scram {
     SHA_512("SHA-512", "HmacSHA512", 64),
     SHA_256("SHA-256", "HmacSHA256", 32);
 
-    /** The minimum that Kafka's clients accept. Stored keys depend on it and on the salt, so neither may change. */
+    /** The minimum that Kafka's clients accept. Stored keys depend on it, so it must not change. */
     public static final int ITERATIONS = 4096;
 
+    /** The only salt of version 0.3.0. Every password has keys for it; see {@link ScramKeys}. */
     public static final Bytes SALT = Bytes.of("meridian scram 1");
 
     private final String hash;
@@ -43,9 +38,9 @@ public enum Scram {
     }
 
     /** The RFC's Hi, which is PBKDF2 with one block of output. It takes a few milliseconds. */
-    byte[] saltedPassword(byte[] password) {
+    byte[] saltedPassword(byte[] password, Bytes salt) {
         Mac mac = macOf(password);
-        mac.update(SALT.toArray());
+        mac.update(salt.toArray());
         byte[] block = mac.doFinal(new byte[] {0, 0, 0, 1});
         byte[] salted = block.clone();
         for (int i = 1; i < ITERATIONS; i++) {
