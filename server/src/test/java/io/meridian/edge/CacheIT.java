@@ -12,6 +12,7 @@ import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Rest;
 import io.meridian.server.testing.RunningCluster;
+import io.meridian.server.testing.Tenants;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cache of an edge with real origins, as a REST client sees it. The database's home is us. */
 @Tag("long")
@@ -157,6 +160,36 @@ class CacheIT {
             writer.run("SET peak Denali");
             assertThat(read(rest, "GET peak", Map.of())).isEqualTo("miss \"Denali\"");
             assertThat(edge.value(EdgeGauge.LINKS)).isEqualTo(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void entriesOutliveTheHomeRegionAtAnEdgeWithASecondOrigin(boolean hasReplica) throws StartException {
+        Tenants tenants = new Tenants(cluster);
+        String token = (hasReplica
+                        ? tenants.create("us-1", "everywhere")
+                        : tenants.create("us-1", Tenants.draft("at-home", "us")))
+                .token();
+        try (EdgeFixture edge = EdgeFixture.start(cluster.resp("us-1"), cluster.resp("eu-1"));
+                Rest rest = edge.rest(token)) {
+            await(rest, "GET bay", "hit null");
+
+            cluster.kill("us-1");
+            Map<String, String> patient = Map.of("Cache-Control", "max-age=900");
+            // By then the credential would have lapsed, unless the second origin renews it.
+            Await.until("the entry is 12 s old", () -> {
+                Rest.Response response = rest.send(json("GET bay"), patient);
+                assertThat(response.headers().get("meridian-cache"))
+                        .as("%s", response)
+                        .isIn("hit", "stale");
+                return Integer.parseInt(response.headers().getOrDefault("age", "0")) >= 12;
+            });
+
+            cluster.ensureRunning("us-1");
+            await(rest, "GET bay", "hit null");
+        } finally {
+            cluster.ensureRunning("us-1");
         }
     }
 

@@ -220,6 +220,11 @@ final class CredentialCache {
         }
 
         @Override
+        public void renewed(long atMillis) {
+            Objects.requireNonNull(state).renewed(atMillis);
+        }
+
+        @Override
         public void interrupted() {
             LinkState now = state;
             if (now == null) {

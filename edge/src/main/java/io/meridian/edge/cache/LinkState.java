@@ -39,6 +39,8 @@ final class LinkState {
     private volatile KeyIndex index;
     private volatile LinkProgress linkProgress;
     private volatile boolean isConnected = true;
+    /** The last renewal of the credential after the connection was lost. */
+    private volatile long renewedAtMillis = Long.MIN_VALUE;
 
     LinkState(
             CacheContext context,
@@ -110,7 +112,7 @@ final class LinkState {
     }
 
     private boolean isTrusted(LinkProgress mark, long nowMillis) {
-        return nowMillis - mark.freshness().atMillis() <= RENEWAL_MILLIS
+        return nowMillis - Math.max(mark.freshness().atMillis(), renewedAtMillis) <= RENEWAL_MILLIS
                 || !context.dialer().isAvailable();
     }
 
@@ -153,6 +155,10 @@ final class LinkState {
 
     void progressed(LinkProgress mark) {
         linkProgress = mark;
+    }
+
+    void renewed(long atMillis) {
+        renewedAtMillis = atMillis;
     }
 
     void disconnected() {

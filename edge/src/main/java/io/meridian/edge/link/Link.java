@@ -5,6 +5,7 @@ import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.origin.LinkDialer;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.router.edge.protocol.LinkGrant;
 import io.meridian.router.edge.protocol.Progress;
@@ -23,6 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A move opens the new connection first, and keeps the old one unless the new origin is current. So if all origins
  * are cut off from the home region, the cache's entries survive.
+ *
+ * <p>A connection that replaces a lost or stale one is a <em>standby</em> until its origin has been current since then.
+ * It only renews the credential, and the listener keeps its entries. An origin whose leader has just died still looks
+ * current for a moment, so low staleness alone is not enough.
+ *
+ * <p>An origin without a replica of the database may be unable to check the credential. If no origin can, the entries
+ * are kept as if none answered.
  *
  * <p>A stale origin keeps renewing a credential whose revocation it has not heard of. So the search for a current
  * origin also finds out whether the credential is {@linkplain #revocation revoked}.
@@ -46,6 +54,9 @@ public final class Link {
         void invalidatedAll();
 
         void progressed(LinkProgress linkProgress);
+
+        /** At this time a standby's origin accepted the credential, or none could check it. The link stays interrupted. */
+        void renewed(long atMillis);
 
         /** There is no connection, and reads in flight will not be answered. The link keeps trying. */
         void interrupted();
@@ -90,6 +101,12 @@ public final class Link {
     private @Nullable LinkConnection candidate;
 
     private @Nullable LinkGrant candidateGrant;
+    /** The grant of the last {@link Listener#opened}. */
+    private @Nullable LinkGrant openedGrant;
+    /** The current connection's grant while it is a standby; otherwise null. */
+    private @Nullable LinkGrant standbyGrant;
+
+    private long interruptedAtMillis;
     private boolean isDialing;
     private boolean isClosed;
     private int ticksSinceDial;
@@ -99,8 +116,17 @@ public final class Link {
 
     /** One round of logins at the other origins, one after another. */
     private static final class Search {
+        /** A connection to the origin that needs no further login. */
+        private final Channel asked;
+
+        private final long beganAtMillis;
         private int attempts;
         private boolean wasRefused;
+
+        Search(Channel asked, long beganAtMillis) {
+            this.asked = asked;
+            this.beganAtMillis = beganAtMillis;
+        }
     }
 
     /** @param clockMillis a monotonic clock */
@@ -152,8 +178,10 @@ public final class Link {
         }
         boolean mayDial = !isClosed && !isDialing && candidate == null && dialer.isAvailable();
         LinkConnection connection = current;
-        if (connection == null) {
+        if (connection == null || standbyGrant != null) {
             meter.repeatAllowance();
+        }
+        if (connection == null) {
             if (mayDial) {
                 open();
             }
@@ -173,17 +201,20 @@ public final class Link {
             }
         } else if (ticksUntilSearch == 0) {
             ticksUntilSearch = TICKS_BETWEEN_MOVES;
-            search = new Search();
+            search = new Search(connection.channel(), clockMillis.getAsLong());
             continueSearch();
         }
     }
 
     private void continueSearch() {
         Search round = search;
-        if (round == null || current == null || isCurrent(linkProgress)) {
+        if (round == null || isClosed || (current != null && isCurrent(linkProgress))) {
             search = null;
         } else if (round.attempts < otherOrigins) {
-            connect(dialer.dialOther(loop, current.channel(), round.attempts++));
+            connect(dialer.dialOther(loop, round.asked, round.attempts++));
+        } else if (current == null) {
+            search = null;
+            listener.renewed(round.beganAtMillis);
         } else {
             search = null;
             // An origin also refuses a credential that is too new for it, and that must not last.
@@ -216,7 +247,7 @@ public final class Link {
         channel.pipeline().addLast(connection);
         connection.send(credential.linkRequest(), reply -> {
             if (reply instanceof Reply.Failure refusal) {
-                loginRefused(refusal);
+                loginRefused(connection, refusal);
             } else if (current == null) {
                 promote(connection, LinkGrant.of(reply));
             } else {
@@ -225,7 +256,14 @@ public final class Link {
         });
     }
 
-    private void loginRefused(Reply.Failure refusal) {
+    private void loginRefused(LinkConnection connection, Reply.Failure refusal) {
+        if (current == null && openedGrant != null && refusal.kind() == FailureKind.LOADING) {
+            if (search == null) {
+                search = new Search(connection.channel(), clockMillis.getAsLong());
+            }
+            candidateFailed();
+            return;
+        }
         boolean isUnauthorized = UNAUTHORIZED.contains(refusal.code());
         if (current == null) {
             close();
@@ -241,12 +279,37 @@ public final class Link {
     }
 
     private void promote(LinkConnection connection, LinkGrant grant) {
+        boolean isSeamless = current != null && standbyGrant == null && isCurrent(linkProgress);
+        if (current != null && !isSeamless) {
+            interrupt();
+        }
         closeCurrent();
         current = connection;
         search = null;
         candidate = null;
         candidateGrant = null;
         linkProgress = LinkProgress.empty(connection.openedAtMillis());
+        if (!isSeamless && openedGrant != null && openedGrant.grantsSameAs(grant)) {
+            standbyGrant = grant;
+            listener.renewed(connection.openedAtMillis());
+        } else {
+            beginServing(grant);
+        }
+    }
+
+    private void interrupt() {
+        interruptedAtMillis = clockMillis.getAsLong();
+        listener.interrupted();
+    }
+
+    private boolean wasCurrentSinceInterruption() {
+        long now = clockMillis.getAsLong();
+        return linkProgress.freshness().stalenessAt(now) <= now - interruptedAtMillis;
+    }
+
+    private void beginServing(LinkGrant grant) {
+        standbyGrant = null;
+        openedGrant = grant;
         meter.acknowledge(meter.reported());
         meter.allow(grant.hitsAllowed());
         listener.opened(grant, linkProgress);
@@ -305,7 +368,9 @@ public final class Link {
             } else if (Progress.isReset(push)) {
                 close();
                 listener.reset();
-            } else if (push.items().size() == 2 && push.items().getFirst().equals(INVALIDATE)) {
+            } else if (standbyGrant == null
+                    && push.items().size() == 2
+                    && push.items().getFirst().equals(INVALIDATE)) {
                 invalidated(push.items().getLast());
             }
         }
@@ -327,6 +392,14 @@ public final class Link {
             linkProgress = connection.watermarkOf(progress);
             if (isCurrent(linkProgress)) {
                 revocation = null;
+            }
+            if (standbyGrant != null) {
+                // A revocation has dropped the entries, so nothing is left to keep.
+                if (revocation == null && !wasCurrentSinceInterruption()) {
+                    listener.renewed(linkProgress.freshness().atMillis());
+                    return;
+                }
+                beginServing(standbyGrant);
             }
             meter.allow(progress.hitsAllowed());
             if (meter.isReportUrgent()) {
@@ -353,7 +426,8 @@ public final class Link {
                 return;
             }
             current = null;
-            listener.interrupted();
+            search = null;
+            interrupt();
             // An origin also closes the links of a deleted database, and only a new login tells that from an outage.
             if (!isClosed && !isDialing && candidate == null && ticksSinceDial > 0) {
                 open();

@@ -289,6 +289,61 @@ class EdgeCacheTest {
         assertThat(world.second.logins).isPositive();
     }
 
+    /** Caches a key, and loses the link to the first origin together with the second one's leader. */
+    private void loseTheHomeRegion() {
+        get(TOKEN, "k");
+        world.run(1_500);
+        world.origins.forEach(each -> each.isCutOff = true);
+        world.advance(10);
+        world.kill(origin);
+    }
+
+    @Test
+    void entriesOutliveTheHomeRegionUntilAnotherOriginIsCurrent() {
+        loseTheHomeRegion();
+        world.run(25_000);
+        assertThat(get(TOKEN, "k")).isEqualTo("stale 0");
+        assertThat(get(TOKEN, "other")).isEqualTo("bypass");
+        assertThat(world.second.logins).isOne();
+
+        write("k");
+        world.second.isCutOff = false;
+        world.run(250);
+        assertThat(get(TOKEN, "k")).isEqualTo("miss 1");
+    }
+
+    @Test
+    void aStaleOriginThatKnowsOfOtherRightsEndsTheKeptEntries() {
+        world.second.rightsHash = 7;
+        loseTheHomeRegion();
+        world.run(1_000);
+        assertThat(world.cache.isCached(request(TOKEN, "k"))).isFalse();
+    }
+
+    @Test
+    void entriesStayWhileNoOriginCanCheckTheCredentialAndGoOnceOneRefusesIt() {
+        world.origins.forEach(each -> each.isCutOff = true);
+        get(TOKEN, "k");
+        world.origins.forEach(each -> each.lacksUsers = true);
+        link().disconnect();
+        world.run(20_000);
+        assertThat(get(TOKEN, "k")).isEqualTo("stale 0");
+
+        world.second.lacksUsers = false;
+        world.second.revoked.add(TOKEN);
+        world.run(2_000);
+        assertThat(world.cache.isCached(request(TOKEN, "k"))).isFalse();
+    }
+
+    @Test
+    void aResetByAStaleOriginEndsTheKeptEntries() {
+        loseTheHomeRegion();
+        world.run(5_000);
+        world.second.connections().getFirst().push(Progress.RESET);
+        world.exchange();
+        assertThat(world.cache.isCached(request(TOKEN, "k"))).isFalse();
+    }
+
     @Test
     void aStaleOriginDoesNotKeepATokenAliveThatAnotherRefuses() {
         get(TOKEN, "k");

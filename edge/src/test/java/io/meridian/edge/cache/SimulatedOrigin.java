@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -38,9 +39,11 @@ final class SimulatedOrigin {
     /** Whether the replica hears nothing from its leader. */
     boolean isCutOff;
 
+    boolean lacksUsers;
     boolean holdsInvalidations;
 
     long hitsAllowed = Long.MAX_VALUE;
+    long rightsHash;
     /** How many log entries the replica applies between reading a key and writing the reply's token. */
     int entriesDuringRead;
 
@@ -142,6 +145,9 @@ final class SimulatedOrigin {
 
         private Reply link(String token) {
             logins++;
+            if (lacksUsers) {
+                return new Reply.Failure("LOADING this node has not loaded the users yet");
+            }
             if (!token.matches("\\d+-.*") || revoked.contains(token)) {
                 return new Reply.Failure("WRONGPASS invalid token");
             }
@@ -156,7 +162,8 @@ final class SimulatedOrigin {
                             Consistency.EVENTUAL,
                             AddressList.parse("127.0.0.1"),
                             Optional.empty(),
-                            hitsLeft())
+                            hitsLeft(),
+                            OptionalLong.of(rightsHash))
                     .toReply();
         }
 

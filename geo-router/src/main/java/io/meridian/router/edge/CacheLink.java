@@ -4,6 +4,7 @@ package io.meridian.router.edge;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
 import io.meridian.router.common.Access;
@@ -15,6 +16,7 @@ import io.meridian.router.edge.protocol.Progress;
 import io.meridian.router.session.Login;
 import io.meridian.router.session.SessionParts;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The connection over which an edge fills its cache for one credential, and learns what to drop from it. Confined to
@@ -81,7 +83,8 @@ final class CacheLink {
                 granted.restLevel(),
                 granted.definition().access().allowList(),
                 node.links().domain(),
-                parts.quota().commandsAllowed());
+                parts.quota().commandsAllowed(),
+                OptionalLong.of(AclUsers.hashOfRights(granted.rights())));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.meridian.engine.Reply;
 import io.meridian.metadata.Consistency;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Reads the items of a message in order, and throws CorruptBytesException if one is missing or of another type. Later
@@ -37,6 +38,11 @@ final class Fields {
 
     long number() {
         return next(Reply.Int.class).value();
+    }
+
+    /** A number that earlier versions do not send. */
+    OptionalLong appendedNumber() {
+        return items.hasNext() ? OptionalLong.of(number()) : OptionalLong.empty();
     }
 
     Consistency level() {

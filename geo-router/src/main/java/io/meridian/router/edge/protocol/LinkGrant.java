@@ -7,8 +7,10 @@ import io.meridian.metadata.AddressList;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.listener.ClientOrigins;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The reply to {@code MERIDIAN EDGE LINK}: what a credential opens, and what the edge must enforce on its hits. The
@@ -18,6 +20,7 @@ import java.util.Optional;
  * @param allowList empty allows every address
  * @param domain the wildcard domain, below which each database has the endpoint {@code name.domain}
  * @param hitsAllowed see {@link Progress#hitsAllowed}
+ * @param rightsHash tells the user's rights from others; empty from an origin of version 0.3.0
  */
 public record LinkGrant(
         int databaseId,
@@ -28,7 +31,8 @@ public record LinkGrant(
         Consistency restLevel,
         AddressList allowList,
         Optional<String> domain,
-        long hitsAllowed) {
+        long hitsAllowed,
+        OptionalLong rightsHash) {
     /** Throws CorruptBytesException for any other reply. */
     public static LinkGrant of(Reply reply) {
         Fields fields = new Fields(reply);
@@ -41,7 +45,8 @@ public record LinkGrant(
                 fields.level(),
                 fields.optionalText().map(LinkGrant::allowListOf).orElse(AddressList.EMPTY),
                 fields.optionalText(),
-                fields.number());
+                fields.number(),
+                fields.appendedNumber());
     }
 
     private static AddressList allowListOf(String text) {
@@ -53,7 +58,7 @@ public record LinkGrant(
     }
 
     public Reply toReply() {
-        return new Reply.Array(List.of(
+        List<Reply> items = new ArrayList<>(List.of(
                 Reply.Int.of(databaseId),
                 Reply.Bulk.of(database),
                 Reply.Bulk.of(user),
@@ -63,6 +68,22 @@ public record LinkGrant(
                 Reply.Bulk.of(String.join(",", allowList.entries())),
                 Reply.Bulk.of(domain.orElse("")),
                 Reply.Int.of(hitsAllowed)));
+        rightsHash.ifPresent(hash -> items.add(Reply.Int.of(hash)));
+        return new Reply.Array(items);
+    }
+
+    /** Whether both are known to let the same clients read the same keys, at the same levels. */
+    public boolean grantsSameAs(LinkGrant other) {
+        return rightsHash.isPresent()
+                && rightsHash.equals(other.rightsHash)
+                && databaseId == other.databaseId
+                && database.equals(other.database)
+                && user.equals(other.user)
+                && userLevel.equals(other.userLevel)
+                && respLevel.equals(other.respLevel)
+                && restLevel.equals(other.restLevel)
+                && allowList.entries().equals(other.allowList.entries())
+                && domain.equals(other.domain);
     }
 
     /**
