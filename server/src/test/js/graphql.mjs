@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the GraphQL API with graphql-request, graphql-sse and graphql-js. HOME_URL is the database's home region.
+// Checks the GraphQL API with urql, Apollo, graphql-request, graphql-sse, graphql-js and graphql-http's audit.
+// HOME_URL is the database's home region.
 import assert from "node:assert/strict";
+import { ApolloClient, CombinedGraphQLErrors, HttpLink, InMemoryCache } from "@apollo/client/core";
+import { Client, fetchExchange } from "@urql/core";
 import { buildClientSchema, getIntrospectionQuery, parse, validate, validateSchema } from "graphql";
+import { auditServer } from "graphql-http";
 import { ClientError, GraphQLClient, gql } from "graphql-request";
 import { createClient } from "graphql-sse";
 import { check, run, setting } from "./checks.mjs";
@@ -100,6 +104,36 @@ check("graphql-sse also runs queries, and receives validation errors", async () 
   assert.deepEqual([await ping.next(), await ping.next()], [{ data: { redisPing: "PONG" } }, undefined]);
   for (const query of [`subscription { nothing }`, `subscription { __typename }`]) {
     assert.equal((await (await stream(query)).next()).errors[0].extensions.code, "GRAPHQL_VALIDATION_FAILED");
+  }
+});
+
+check("every MUST and SHOULD of the GraphQL over HTTP audit passes", async () => {
+  const results = await auditServer({ url: `${setting("HOME_URL")}/graphql?_token=${setting("TOKEN")}` });
+  const required = results.filter(({ name }) => !name.startsWith("MAY"));
+  assert.ok(required.length > 30);
+  assert.deepEqual(required.filter(({ status }) => status !== "ok").map(({ name }) => name), []);
+});
+
+const SET = parse(`mutation Set($key: String!, $value: String!) { redisSet(key: $key, value: $value) }`);
+const GET = parse(`query Get($key: String!) { redisGet(key: $key) }`);
+
+check("urql works with its defaults, which send queries with GET", async () => {
+  const url = `${setting("HOME_URL")}/graphql`;
+  const client = new Client({ url, exchanges: [fetchExchange], fetchOptions: { headers: bearer(setting("TOKEN")) } });
+  assert.deepEqual((await client.mutation(SET, { key: "urql é+", value: "1" })).data, { redisSet: "OK" });
+  assert.deepEqual((await client.query(GET, { key: "urql é+" })).data, { redisGet: "1" });
+  const { error } = await client.query(`{ nothing }`, {});
+  assert.equal(error?.graphQLErrors[0].extensions.code, "GRAPHQL_VALIDATION_FAILED");
+});
+
+check("Apollo works with POST and GET, and gets an invalid document's errors", async () => {
+  for (const useGETForQueries of [false, true]) {
+    const link = new HttpLink({ uri: `${setting("HOME_URL")}/graphql`, headers: bearer(setting("TOKEN")), useGETForQueries });
+    const client = new ApolloClient({ link, cache: new InMemoryCache() });
+    const variables = { key: `apollo ${useGETForQueries}` };
+    await client.mutate({ mutation: SET, variables: { ...variables, value: "1" } });
+    assert.deepEqual((await client.query({ query: GET, variables })).data, { redisGet: "1" });
+    await assert.rejects(client.query({ query: parse(`{ nothing }`) }), (error) => CombinedGraphQLErrors.is(error));
   }
 });
 

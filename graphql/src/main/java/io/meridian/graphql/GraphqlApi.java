@@ -18,6 +18,7 @@ import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.router.local.LongReads;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -31,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /graphql}: translates a GraphQL request to commands, which the REST frontend then runs. Thread-safe.
+ * {@code /graphql}: translates a GraphQL request to commands, which the REST frontend then runs. Thread-safe.
  *
  * <p>A request whose document is cached is translated on its event loop. Compilation and introspection run on the
  * threads for long reads, where databases take turns.
@@ -43,6 +44,8 @@ public final class GraphqlApi implements Dialect {
     // The request budget counts only the body, so reusing a variable must not make the commands much larger than that.
     private static final long EXPANSION_FACTOR = 4;
     private static final long EXPANSION_BYTES = 256 * 1024;
+
+    private static final String TEXT = "text/plain";
 
     private final CommandTable commands;
     private final RestLimits limits;
@@ -63,13 +66,24 @@ public final class GraphqlApi implements Dialect {
 
     @Override
     public CompletableFuture<Translation> translate(RestRequest request) {
-        if (!request.method().equals(HttpMethod.POST)) {
+        boolean isPost = request.method().equals(HttpMethod.POST);
+        if (!isPost && !request.method().equals(HttpMethod.GET)) {
             RestResponse response = ErrorWriter.response(
-                    Envelope.JSON, HttpResponseStatus.METHOD_NOT_ALLOWED, "ERR send GraphQL requests with POST");
+                    Envelope.JSON, HttpResponseStatus.METHOD_NOT_ALLOWED, "ERR send GraphQL requests with GET or POST");
             return CompletableFuture.completedFuture(
-                    new Translation.Refused(response.withHeaders(Map.of("allow", "POST, OPTIONS"))));
+                    new Translation.Refused(response.withHeaders(Map.of("allow", "GET, POST, OPTIONS"))));
         }
         Envelope envelope = Envelope.acceptedBy(request.headers());
+        // This is what fetch() sends by default. Any other type is read as JSON, such as the default of curl -d.
+        if (isPost
+                && request.headers()
+                        .get(HttpHeaderNames.CONTENT_TYPE, "")
+                        .regionMatches(true, 0, TEXT, 0, TEXT.length())) {
+            return CompletableFuture.completedFuture(new Translation.Refused(ErrorWriter.response(
+                    envelope,
+                    HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
+                    "ERR send the body with Content-Type: application/json")));
+        }
         try {
             return translate(request, envelope);
         } catch (InvalidRequestException | CommandException failure) {
@@ -79,7 +93,9 @@ public final class GraphqlApi implements Dialect {
 
     private CompletableFuture<Translation> translate(RestRequest request, Envelope envelope) {
         int database = request.access().orElseThrow().databaseId();
-        GraphqlRequest body = GraphqlRequest.parse(request.body().bytes());
+        GraphqlRequest body = request.method().equals(HttpMethod.GET)
+                ? GraphqlRequest.parseParameters(request.query())
+                : GraphqlRequest.parse(request.body().bytes());
         long argumentBytesMax = Math.min(
                 limits.bodyBytesMax(), EXPANSION_FACTOR * request.body().bytes().length() + EXPANSION_BYTES);
         Template template = Template.of(body.query());

@@ -2,49 +2,108 @@
 package io.meridian.graphql;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.meridian.engine.Bytes;
 import io.meridian.graphql.document.DocumentLimits;
 import io.meridian.graphql.document.InvalidRequestException;
 import io.meridian.graphql.document.InvalidRequestException.Code;
 import io.meridian.rest.message.RestLimits;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a GraphQL request.
+ * The parameters of a GraphQL request.
  *
  * @param operationName empty if there is none
  * @param variables each is a String, Long, Double, Boolean, List or null, or an empty Map in place of any object
  */
-record GraphqlRequest(String query, String operationName, Map<String, @Nullable Object> variables) {
+record GraphqlRequest(String query, String operationName, Map<String, @Nullable Object> variables, boolean isGet) {
     /** More than a document within its limits can define. */
     private static final int VARIABLES_MAX = 5_000;
+
+    private static final int DEPTH_MAX = 16;
+    private static final int NAME_CHARS_MAX = 50_000;
+    private static final int NUMBER_CHARS_MAX = 1_000;
+    private static final Set<String> PARAMETERS = Set.of("query", "operationName", "variables");
 
     /** Names are not interned, because the table would be shared by all databases. The body's size is limited. */
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(16)
+                    .maxNestingDepth(DEPTH_MAX)
+                    .maxNameLength(NAME_CHARS_MAX)
+                    .maxNumberLength(NUMBER_CHARS_MAX)
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build();
 
     /** Throws {@link InvalidRequestException} if the body is malformed. Other members are ignored. */
     static GraphqlRequest parse(Bytes body) {
-        try (JsonParser parser = JSON.createParser(body.array(), body.offset(), body.length())) {
-            return new Reader(parser).request();
-        } catch (JsonProcessingException malformed) {
-            throw badRequest("the body is not valid JSON: " + malformed.getOriginalMessage());
+        return read("the body", body, Reader::request);
+    }
+
+    /** Reads the query string of a GET, which has one character per byte. Other parameters are ignored. */
+    static GraphqlRequest parseParameters(String queryString) {
+        Map<String, Bytes> given = new HashMap<>();
+        for (String parameter : queryString.split("&", -1)) {
+            String[] parts = parameter.split("=", 2);
+            if (parts.length == 2 && PARAMETERS.contains(parts[0]) && given.put(parts[0], decode(parts[1])) != null) {
+                throw badRequest("the parameter \"" + parts[0] + "\" is given twice");
+            }
+        }
+        String query = given.getOrDefault("query", Bytes.EMPTY).toString();
+        if (query.isEmpty()) {
+            throw badRequest("the URL has no parameter \"query\"");
+        }
+        Bytes variables = given.getOrDefault("variables", Bytes.EMPTY);
+        return new GraphqlRequest(
+                query,
+                given.getOrDefault("operationName", Bytes.EMPTY).toString(),
+                variables.isEmpty() ? Map.of() : read("\"variables\"", variables, Reader::onlyVariables),
+                true);
+    }
+
+    private static Bytes decode(String value) {
+        try {
+            return Bytes.of(
+                    URLDecoder.decode(value, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1));
+        } catch (IllegalArgumentException _) {
+            throw badRequest("the URL has an invalid percent-encoding");
+        }
+    }
+
+    private interface Reading<T> {
+        T from(Reader reader) throws IOException;
+    }
+
+    private static <T> T read(String what, Bytes json, Reading<T> reading) {
+        try (JsonParser parser = JSON.createParser(json.array(), json.offset(), json.length())) {
+            T value = reading.from(new Reader(parser));
+            if (parser.nextToken() != null) {
+                throw badRequest("unexpected content after the JSON object");
+            }
+            return value;
+        } catch (StreamConstraintsException _) {
+            throw new InvalidRequestException(
+                    Code.LIMIT_EXCEEDED,
+                    "%s exceeds a limit: %d levels, names of %d characters, numbers of %d digits"
+                            .formatted(what, DEPTH_MAX, NAME_CHARS_MAX, NUMBER_CHARS_MAX));
         } catch (IOException malformed) {
-            throw badRequest("the body is not valid JSON: " + malformed.getMessage());
+            JsonLocation at = malformed instanceof JsonProcessingException located ? located.getLocation() : null;
+            throw badRequest(what + " is not valid JSON"
+                    + (at == null ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")"));
         }
     }
 
@@ -78,13 +137,17 @@ record GraphqlRequest(String query, String operationName, Map<String, @Nullable 
                     default -> parser.skipChildren();
                 }
             }
-            if (parser.nextToken() != null) {
-                throw badRequest("unexpected content after the JSON object");
-            }
             if (query.isEmpty()) {
                 throw badRequest("the body has no \"query\"");
             }
-            return new GraphqlRequest(query, operationName, variables);
+            return new GraphqlRequest(query, operationName, variables, false);
+        }
+
+        Map<String, @Nullable Object> onlyVariables() throws IOException {
+            if (parser.nextToken() != JsonToken.VALUE_NULL) {
+                readVariables();
+            }
+            return variables;
         }
 
         private String string(String name) throws IOException {

@@ -47,15 +47,14 @@ record Translator(
 
     /** Uses the compiled template, which has no introspection. Fast enough for an event loop. */
     Translation translateCached(CompiledDocument document) {
-        Operation operation = document.operation(request.operationName());
+        Operation operation = operationOf(document);
         Inputs inputs = new Inputs(operation, request.variables(), strings);
         return translate(operation, inputs, inputs.collect(operation.selections()), Map.of());
     }
 
     /** Compiles the document as it was sent, so that errors have the right positions, and answers its introspection. */
     Translation compileAndTranslate(Compiler compiler) {
-        Operation operation =
-                compiler.compile(Template.verbatim(request.query())).operation(request.operationName());
+        Operation operation = operationOf(compiler.compile(Template.verbatim(request.query())));
         Inputs inputs = new Inputs(operation, request.variables(), List.of());
         List<Selection> selected = inputs.collect(operation.selections());
         Map<String, String> introspected = new HashMap<>();
@@ -69,6 +68,15 @@ record Translator(
             throw InvalidRequestException.tooMany("characters in the result of introspection", INTROSPECTION_CHARS_MAX);
         }
         return translate(operation, inputs, selected, introspected);
+    }
+
+    private Operation operationOf(CompiledDocument document) {
+        Operation operation = document.operation(request.operationName());
+        // Browsers, proxies and crawlers send and repeat a GET unasked.
+        if (request.isGet() && operation.kind() == Operation.Kind.MUTATION) {
+            throw new InvalidRequestException(Code.METHOD_NOT_ALLOWED, "send a mutation with POST");
+        }
+        return operation;
     }
 
     private static String json(@Nullable Object value) {

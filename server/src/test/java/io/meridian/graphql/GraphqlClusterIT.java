@@ -25,7 +25,7 @@ final class GraphqlClusterIT {
         Program.requireNode()
                 .runChecks(
                         "js/graphql.mjs",
-                        7,
+                        10,
                         Map.of(
                                 "HOME_URL", cluster.restUrl("us-1"),
                                 "FAR_URL", cluster.restUrl("eu-1"),

@@ -11,6 +11,8 @@ import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.Rest;
 import io.meridian.server.testing.RunningCluster;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -129,8 +131,63 @@ final class GraphqlIT {
         assertThat(unknown.json().at("/errors/0/locations/0/column").asInt()).isEqualTo(31);
         ManagementClient http = new ManagementClient(cluster.restUrl("us-1"), Map.of());
         assertThat(http.post("/graphql", "{}").status()).isEqualTo(401);
-        assertThat(http.get("/graphql?_token=" + LocalCluster.token("us")).status())
+        assertThat(http.delete("/graphql?_token=" + LocalCluster.token("us")).status())
                 .isEqualTo(405);
+        graphql.with("Content-Type", "text/plain").run("{ redisPing }").isRefused(415, "ERR", "application/json");
+    }
+
+    private ManagementClient.Answer get(String... parameters) {
+        StringBuilder target = new StringBuilder("/graphql?_token=" + LocalCluster.token("us"));
+        for (int i = 0; i < parameters.length; i += 2) {
+            target.append('&')
+                    .append(parameters[i])
+                    .append('=')
+                    .append(URLEncoder.encode(quoted(parameters[i + 1]), StandardCharsets.UTF_8));
+        }
+        return new ManagementClient(cluster.restUrl("us-1"), Map.of()).get(target.toString());
+    }
+
+    @Test
+    void aGetRunsQueriesButNeverAMutation() {
+        String both = "query A($m: String!) { m: redisEcho(message: $m) } mutation B { redisDel(keys: `city`) }";
+        assertThat(get("query", both, "operationName", "A", "variables", "{`m`: `é + &;`}")
+                        .body())
+                .isEqualTo(quoted("{`data`:{`m`:`é + &;`}}"));
+        // The document is cached now, and the others take the path for introspection and the short form.
+        assertThat(get("query", both, "operationName", "B").status()).isEqualTo(405);
+        assertThat(get(
+                                "query",
+                                "query A { __schema { description } } mutation B { redisFlushAll }",
+                                "operationName",
+                                "B")
+                        .status())
+                .isEqualTo(405);
+        assertThat(get("query", "mutation { redisFlushAll }").status()).isEqualTo(405);
+        assertThat(get("query", "{ redis(command: [`DEL`, `city`]) }").status()).isEqualTo(400);
+        assertThat(resp.run("GET city")).isEqualTo("Porto");
+
+        assertThat(get().status()).isEqualTo(400);
+        assertThat(get("query", "{ redisPing }", "variables", "{").status()).isEqualTo(400);
+        assertThat(get("query", "{ redisPing }", "query", "{ redisDBSize }").status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void theAcceptedTypeDecidesTheStatusOfAnInvalidDocument() {
+        String modern = "application/graphql-response+json";
+        graphql.with("Accept", "application/json").run("{").isRefused(200, "GRAPHQL_PARSE_FAILED", "");
+        graphql.with("Accept", modern + ";q=0.5, application/json").run("{").isRefused(200, "GRAPHQL_PARSE_FAILED", "");
+        graphql.with("Accept", "application/json, " + modern).run("{").isRefused(400, "GRAPHQL_PARSE_FAILED", "");
+        graphql.with("Accept", "application/json").post("{").isRefused(400, "BAD_REQUEST", "");
+    }
+
+    @Test
+    void oversizedJsonIsRefusedWithItsLimit() {
+        for (String value : List.of("[".repeat(20) + "]".repeat(20), "1".repeat(2_000))) {
+            GraphqlClient.Result result = graphql.post("{`query`: `{ redisPing }`, `variables`: {`v`: " + value + "}}");
+            result.isRefused(400, "LIMIT_EXCEEDED", "16 levels");
+            assertThat(result.response().body()).doesNotContain("StreamRead");
+        }
     }
 
     @Test

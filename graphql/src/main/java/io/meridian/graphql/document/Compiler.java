@@ -122,9 +122,11 @@ public final class Compiler {
         List<ValidationError> errors;
         try {
             errors = ParseAndValidate.validate(schema, document, Locale.ENGLISH);
-        } catch (GoodFaithIntrospectionExceeded repeated) {
+        } catch (GoodFaithIntrospectionExceeded _) {
             throw new InvalidRequestException(
-                    Code.LIMIT_EXCEEDED, "the introspection is too large or repetitive: " + repeated.getMessage());
+                    Code.LIMIT_EXCEEDED,
+                    "the introspection is too large or repetitive. Limit: 500 fields, 20 levels, and one each of"
+                            + " __schema, __type, fields, inputFields, interfaces and possibleTypes");
         }
         if (!errors.isEmpty()) {
             refuseMutationsInQueries(document);
@@ -140,8 +142,14 @@ public final class Compiler {
                     .parserOptions(OPTIONS)
                     .locale(Locale.ENGLISH)
                     .build());
-        } catch (ParseCancelledException | ParseCancelledTooDeepException tooLarge) {
-            throw InvalidRequestException.of(Code.LIMIT_EXCEEDED, List.of(tooLarge.toInvalidSyntaxError()));
+        } catch (ParseCancelledException tooLong) {
+            throw String.valueOf(tooLong.getMessage()).contains("whitespace")
+                    ? InvalidRequestException.tooMany("whitespace tokens", OPTIONS.getMaxWhitespaceTokens())
+                    : InvalidRequestException.tooMany("tokens in the document", DocumentLimits.TOKENS_MAX);
+        } catch (ParseCancelledTooDeepException _) {
+            throw new InvalidRequestException(
+                    Code.LIMIT_EXCEEDED,
+                    "the document is nested too deeply. Limit: " + GRAMMAR_DEPTH_MAX + " grammar rules");
         } catch (InvalidSyntaxException invalid) {
             throw InvalidRequestException.of(Code.GRAPHQL_PARSE_FAILED, List.of(invalid.toInvalidSyntaxError()));
         }

@@ -20,7 +20,8 @@ public final class InvalidRequestException extends RuntimeException {
         GRAPHQL_PARSE_FAILED,
         GRAPHQL_VALIDATION_FAILED,
         BAD_USER_INPUT,
-        LIMIT_EXCEEDED
+        LIMIT_EXCEEDED,
+        METHOD_NOT_ALLOWED
     }
 
     public record Problem(String message, List<Location> locations) {

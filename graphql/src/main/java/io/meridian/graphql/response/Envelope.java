@@ -12,10 +12,17 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** How a GraphQL result is sent: as JSON, or as events of the graphql-sse protocol in its distinct connections mode. */
 public enum Envelope {
+    /** For a client that names no JSON type. */
     JSON(RestResponse.JSON, "", ""),
+    /** For a client that prefers {@code application/json}, and so reads a document's errors only with status 200. */
+    LEGACY_JSON(RestResponse.JSON, "", ""),
+    GRAPHQL_JSON("application/graphql-response+json; charset=utf-8", "", ""),
     /** A result that others may follow. */
     EVENT(EventStream.TYPE, "event: next\ndata: ", "\n\n"),
     /** The only or last result of a stream. */
@@ -27,6 +34,8 @@ public enum Envelope {
                     .maxNestingDepth(Integer.MAX_VALUE)
                     .build())
             .build();
+
+    private static final Pattern QUALITY = Pattern.compile(";\\s*q=([01](?:\\.\\d{0,3})?)");
 
     private final String contentType;
     private final String prefix;
@@ -45,8 +54,28 @@ public enum Envelope {
 
     /** The envelope for a single result: an event only if the client accepts events and no JSON. */
     public static Envelope acceptedBy(HttpHeaders headers) {
-        String accepted = headers.get(HttpHeaderNames.ACCEPT, "");
-        return accepted.contains(EventStream.TYPE) && !accepted.contains("json") ? LAST_EVENT : JSON;
+        String accepted =
+                String.join(",", headers.getAll(HttpHeaderNames.ACCEPT)).toLowerCase(Locale.ROOT);
+        if (!accepted.contains("json")) {
+            return accepted.contains(EventStream.TYPE) ? LAST_EVENT : JSON;
+        }
+        double legacy = quality(accepted, "application/json");
+        double graphql = quality(accepted, "application/graphql-response+json");
+        if (legacy > graphql) {
+            return LEGACY_JSON;
+        }
+        return graphql > 0 ? GRAPHQL_JSON : JSON;
+    }
+
+    /** The weight that an Accept header gives a type by name; 0 if it does not name it. */
+    private static double quality(String accepted, String type) {
+        for (String range : accepted.split(",", -1)) {
+            if (range.split(";", 2)[0].strip().equals(type)) {
+                Matcher weight = QUALITY.matcher(range);
+                return weight.find() ? Double.parseDouble(weight.group(1)) : 1;
+            }
+        }
+        return 0;
     }
 
     String contentType() {

@@ -8,6 +8,7 @@ import io.meridian.graphql.document.InvalidRequestException;
 import io.meridian.rest.message.RestResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +20,23 @@ public final class ErrorWriter {
 
     /** The response to an invalid request. */
     public static RestResponse response(Envelope envelope, InvalidRequestException invalid) {
-        return response(envelope, HttpResponseStatus.BAD_REQUEST, envelope.wrap(json -> {
+        HttpResponseStatus status =
+                switch (invalid.code()) {
+                    case BAD_REQUEST, LIMIT_EXCEEDED -> HttpResponseStatus.BAD_REQUEST;
+                    case METHOD_NOT_ALLOWED -> HttpResponseStatus.METHOD_NOT_ALLOWED;
+                    case GRAPHQL_PARSE_FAILED, GRAPHQL_VALIDATION_FAILED, BAD_USER_INPUT ->
+                        envelope == Envelope.LEGACY_JSON ? HttpResponseStatus.OK : HttpResponseStatus.BAD_REQUEST;
+                };
+        RestResponse response = response(envelope, status, envelope.wrap(json -> {
             json.writeArrayFieldStart("errors");
             for (InvalidRequestException.Problem problem : invalid.problems()) {
                 write(json, problem, invalid.code());
             }
             json.writeEndArray();
         }));
+        return status.equals(HttpResponseStatus.METHOD_NOT_ALLOWED)
+                ? response.withHeaders(Map.of("allow", "POST"))
+                : response;
     }
 
     /** The response to a request that failed as a whole, such as a discarded transaction. */
@@ -38,7 +49,7 @@ public final class ErrorWriter {
      * and sends the request again, which could apply a mutation twice.
      */
     private static RestResponse response(Envelope envelope, HttpResponseStatus status, byte[] body) {
-        boolean keepsStatus = envelope == Envelope.JSON || status.equals(HttpResponseStatus.UNAUTHORIZED);
+        boolean keepsStatus = envelope != Envelope.LAST_EVENT || status.equals(HttpResponseStatus.UNAUTHORIZED);
         return RestResponse.of(keepsStatus ? status : HttpResponseStatus.OK, envelope.contentType(), body);
     }
 
