@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -25,6 +26,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -41,7 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One connection of an {@link HttpListener}. It handles one request at a time, and reads the next only after the socket
- * has taken the response. A client that is too slow to send a request or to read a response is disconnected.
+ * has taken the response. A client that is too slow to send a request, or stops reading a response, is disconnected.
  *
  * <p>Confined to the listener's event loop.
  */
@@ -98,7 +101,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         try {
             if (part.decoderResult().isFailure()) {
-                throw new HttpException(HttpResponseStatus.BAD_REQUEST, "bad request");
+                throw refusalOf(part.decoderResult().cause());
             }
             if (part instanceof HttpRequest head) {
                 readHead(context, head);
@@ -109,6 +112,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         } catch (RuntimeException failure) {
             reject(context, options.errors().render(failure));
         }
+    }
+
+    private static HttpException refusalOf(Throwable cause) {
+        return switch (cause) {
+            case TooLongHttpLineException _ ->
+                new HttpException(
+                        HttpResponseStatus.REQUEST_URI_TOO_LONG,
+                        "request line exceeds the limit of " + HttpListener.LINE_BYTES_MAX + " bytes");
+            case TooLongHttpHeaderException _ ->
+                new HttpException(
+                        HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
+                        "request headers exceed the limit of " + HttpListener.HEADER_BYTES_MAX + " bytes");
+            default -> new HttpException(HttpResponseStatus.BAD_REQUEST, "bad request");
+        };
     }
 
     private void readHead(ChannelHandlerContext context, HttpRequest head) {
@@ -224,7 +241,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void reject(ChannelHandlerContext context, Response response) {
         keepAlive = false;
         discardInput(context);
-        var _ = closeAfter(context, LINGER_MILLIS);
+        closeAfter(context, LINGER_MILLIS);
         var _ = context.writeAndFlush(encode(response)).addListener(_ -> {
             SslHandler tls = context.pipeline().get(SslHandler.class);
             var _ = tls != null ? tls.closeOutbound() : ((DuplexChannel) context.channel()).shutdownOutput();
@@ -295,30 +312,52 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 isHeadRequest);
     }
 
-    /** Writes a message that the client must read within the timeout. */
+    /** Writes a message, of which the client must read some more within each timeout. */
     private ChannelFuture write(ChannelHandlerContext context, HttpObject message) {
-        Future<?> timeout = closeAfter(context, options.timeout().toMillis());
-        return context.writeAndFlush(message).addListener(_ -> timeout.cancel(false));
+        cancelTimeout();
+        ChannelFuture written = context.writeAndFlush(message);
+        if (!written.isDone()) {
+            requireProgress(context, written);
+        }
+        return written;
+    }
+
+    private void requireProgress(ChannelHandlerContext context, ChannelFuture written) {
+        long before = unsentBytes(context);
+        Runnable check = () -> {
+            if (unsentBytes(context) < before) {
+                requireProgress(context, written);
+            } else {
+                var _ = context.close();
+            }
+        };
+        Future<?> timeout = context.executor().schedule(check, options.timeout().toMillis(), TimeUnit.MILLISECONDS);
+        deadline = timeout;
+        var _ = written.addListener(_ -> timeout.cancel(false));
+    }
+
+    private static long unsentBytes(ChannelHandlerContext context) {
+        ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
+        // Netty counts the first buffer in full until all of it is sent.
+        return unsent == null ? 0 : unsent.totalPendingWriteBytes() - unsent.currentProgress();
     }
 
     // ---------------------------------------------------------------- timeouts and failures
 
     private void startTimeout(ChannelHandlerContext context) {
-        var _ = closeAfter(context, options.timeout().toMillis());
+        closeAfter(context, options.timeout().toMillis());
     }
 
     /** Replaces the current deadline. */
-    private Future<?> closeAfter(ChannelHandlerContext context, long millis) {
+    private void closeAfter(ChannelHandlerContext context, long millis) {
         cancelTimeout();
-        Future<?> scheduled = context.executor()
+        deadline = context.executor()
                 .schedule(
                         () -> {
                             var _ = context.close();
                         },
                         millis,
                         TimeUnit.MILLISECONDS);
-        deadline = scheduled;
-        return scheduled;
     }
 
     private void cancelTimeout() {

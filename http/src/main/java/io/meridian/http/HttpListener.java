@@ -14,6 +14,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
@@ -40,13 +41,16 @@ public final class HttpListener implements AutoCloseable {
     /** One read may contain many small pipelined requests, and each takes many times its size once it is decoded. */
     private static final int READ_BYTES_MAX = 2_048;
 
+    static final int LINE_BYTES_MAX = 4_096;
+    static final int HEADER_BYTES_MAX = 8_192;
+
     /**
      * The settings of a listener.
      *
      * @param name of its thread, and of the port in log messages
      * @param connectionsMax further connections are closed immediately
-     * @param timeout how long a client may take to send a request, idle time included, and again to read a response or
-     *     a chunk of one
+     * @param timeout how long a client may take to send a request, idle time included, and how long it may read nothing
+     *     of a response
      * @param tls adds the TLS handlers, if any, to a new connection
      * @param peers finds the client of a request; it may throw an {@link HttpException}
      */
@@ -98,7 +102,9 @@ public final class HttpListener implements AutoCloseable {
                         connections.add(channel);
                         options.tls().accept(channel);
                         channel.pipeline()
-                                .addLast(new HttpRequestDecoder())
+                                .addLast(new HttpRequestDecoder(new HttpDecoderConfig()
+                                        .setMaxInitialLineLength(LINE_BYTES_MAX)
+                                        .setMaxHeaderSize(HEADER_BYTES_MAX)))
                                 // Holds back pipelined requests that were already read while one is being handled.
                                 .addLast(new FlowControlHandler())
                                 // A takeover adds its handlers here, where they bypass the encoder.

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 final class HttpListenerTest {
     private static final int BODY_MAX = 5_000;
+    private static final int LARGE_BYTES = 64 << 20;
     private static final String TOKEN = "Authorization: secret\r\n";
     private static final String CLOSE = "Connection: close\r\n\r\n";
 
@@ -52,6 +53,10 @@ final class HttpListenerTest {
                         Route.GET,
                         "/conflict",
                         _ -> CompletableFuture.failedFuture(new HttpException(CONFLICT, "\"a\"\nexists"))),
+                Route.anonymous(
+                        Route.GET,
+                        "/large",
+                        _ -> Response.text(OK, "x".repeat(LARGE_BYTES)).now()),
                 Route.anonymous(Route.GET, "/bug", _ -> {
                     throw new IllegalStateException("secret");
                 }),
@@ -195,6 +200,30 @@ final class HttpListenerTest {
             assertThat(streamClosed.get()).isTrue();
             assertThat(largeChunks).hasValueBetween(1, 2);
         }
+    }
+
+    @Test
+    void slowClientThatKeepsReadingGetsAResponseThatTakesLongerThanTheTimeout() throws Exception {
+        try (HttpListener impatient = listen(Duration.ofSeconds(2));
+                Socket socket = send(impatient, "GET /large HTTP/1.1\r\n" + CLOSE)) {
+            long received = 0;
+            for (int count = 1; count > 0; received += count) {
+                count = socket.getInputStream().readNBytes(1 << 20).length;
+                // The pause is the slow link.
+                Thread.sleep(60);
+            }
+            assertThat(received).isGreaterThan(LARGE_BYTES);
+        }
+    }
+
+    @Test
+    void oversizedHeadIsRefusedWithItsLimit() throws IOException {
+        assertThat(exchange("GET /" + "a".repeat(5_000) + " HTTP/1.1\r\n\r\n"))
+                .startsWith("HTTP/1.1 414 ")
+                .contains("request line exceeds the limit of 4096 bytes");
+        assertThat(exchange("GET /bug HTTP/1.1\r\nCookie: " + "a".repeat(9_000) + "\r\n\r\n"))
+                .startsWith("HTTP/1.1 431 ")
+                .contains("request headers exceed the limit of 8192 bytes");
     }
 
     private String exchange(String request) throws IOException {

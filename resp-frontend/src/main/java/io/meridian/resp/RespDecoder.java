@@ -94,10 +94,12 @@ final class RespDecoder {
                 return false;
             }
             if (count > RespLimits.ARGS_MAX) {
-                throw new RespProtocolException("ERR Protocol error: invalid multibulk length");
+                throw tooLarge("invalid multibulk length", RespLimits.ARGS_MAX + " arguments");
             }
             if (!isAuthenticated && count > RespLimits.UNAUTHENTICATED_ARGS_MAX) {
-                throw new RespProtocolException("ERR Protocol error: unauthenticated multibulk length");
+                throw tooLarge(
+                        "unauthenticated multibulk length",
+                        RespLimits.UNAUTHENTICATED_ARGS_MAX + " arguments before a login");
             }
             args.begin(array);
             bytes = 0;
@@ -129,11 +131,18 @@ final class RespDecoder {
                 position = start;
                 return false;
             }
-            if (length < 0 || length > Integer.MAX_VALUE / 2) {
+            if (length < 0) {
                 throw new RespProtocolException("ERR Protocol error: invalid bulk length");
             }
+            if (length > Integer.MAX_VALUE / 2) {
+                throw tooLarge("invalid bulk length", Math.min(requestBytesMax, Integer.MAX_VALUE / 2) + " bytes");
+            }
             if (!isAuthenticated && exceedsUnauthenticatedLimit(length)) {
-                throw new RespProtocolException("ERR Protocol error: unauthenticated bulk length");
+                throw tooLarge(
+                        "unauthenticated bulk length",
+                        "%d bytes, and %d for the command, before a login"
+                                .formatted(
+                                        RespLimits.UNAUTHENTICATED_BYTES_MAX, RespLimits.UNAUTHENTICATED_REQUEST_MAX));
             }
             if (bytes + length > requestBytesMax) {
                 throw new RespProtocolException(
@@ -197,9 +206,14 @@ final class RespDecoder {
             }
         }
         if (end - position > lineBytesMax()) {
-            throw new RespProtocolException("ERR Protocol error: " + tooLong);
+            throw tooLarge(tooLong, lineBytesMax() + " bytes");
         }
         return INCOMPLETE;
+    }
+
+    /** Redis' text comes first, for clients that look for it. */
+    private static RespProtocolException tooLarge(String redisText, String limit) {
+        return new RespProtocolException("ERR Protocol error: " + redisText + ". Limit: " + limit);
     }
 
     private int lineBytesMax() {
@@ -213,7 +227,7 @@ final class RespDecoder {
         }
         scanned = newline;
         if (newline - position > lineBytesMax()) {
-            throw new RespProtocolException("ERR Protocol error: too big inline request");
+            throw tooLarge("too big inline request", lineBytesMax() + " bytes");
         }
         if (newline == end) {
             return false;

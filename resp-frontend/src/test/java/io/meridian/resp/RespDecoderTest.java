@@ -56,7 +56,7 @@ class RespDecoderTest {
                 "*+1\r\n|invalid multibulk length",
                 "*1 \r\n|invalid multibulk length",
                 "*9223372036854775808\r\n|invalid multibulk length",
-                "*1048577\r\n|invalid multibulk length",
+                "*1048577\r\n|invalid multibulk length. Limit: 1048576 arguments",
                 "*1\r\n$x\r\n|invalid bulk length",
                 "*1\r\n$\r\n|invalid bulk length",
                 "*1\r\n$-1\r\n|invalid bulk length",
@@ -87,15 +87,17 @@ class RespDecoderTest {
         int max = RespLimits.LINE_BYTES_MAX;
         assertThat(decoded(true, "a".repeat(max))).isEmpty();
         assertThat(decoded(true, "a".repeat(max) + "\n")).hasSize(1);
-        assertThatThrownBy(() -> decode(true, "a".repeat(max + 1))).hasMessageEndingWith("too big inline request");
-        assertThatThrownBy(() -> decode(true, "a".repeat(max + 1) + "\n")).hasMessageEndingWith("inline request");
+        assertThatThrownBy(() -> decode(true, "a".repeat(max + 1)))
+                .hasMessageEndingWith("too big inline request. Limit: 65536 bytes");
+        assertThatThrownBy(() -> decode(true, "a".repeat(max + 1) + "\n"))
+                .hasMessageEndingWith("inline request. Limit: 65536 bytes");
         assertThat(decoded(true, "*" + "1".repeat(max - 1))).isEmpty();
         assertThatThrownBy(() -> decode(true, "*" + "1".repeat(max)))
-                .hasMessageEndingWith("too big mbulk count string");
+                .hasMessageEndingWith("too big mbulk count string. Limit: 65536 bytes");
         assertThatThrownBy(() -> decode(true, "*1\r\n$" + "1".repeat(max)))
-                .hasMessageEndingWith("too big bulk count string");
+                .hasMessageEndingWith("too big bulk count string. Limit: 65536 bytes");
         assertThatThrownBy(() -> decode(true, "*x" + "1".repeat(max)))
-                .hasMessageEndingWith("too big mbulk count string");
+                .hasMessageEndingWith("too big mbulk count string. Limit: 65536 bytes");
     }
 
     @ParameterizedTest
@@ -117,17 +119,21 @@ class RespDecoderTest {
         int word = RespLimits.UNAUTHENTICATED_BYTES_MAX;
         assertThat(decoded(false, "*10\r\n" + "$1\r\na\r\n".repeat(10))).hasSize(1);
         assertThatThrownBy(() -> decode(false, "*11\r\n"))
-                .hasMessage("ERR Protocol error: unauthenticated multibulk length");
+                .hasMessage("ERR Protocol error: unauthenticated multibulk length. Limit: 10 arguments before a login");
         assertThat(decoded(false, "*2\r\n" + ("$" + word + "\r\n" + "a".repeat(word) + "\r\n").repeat(2)))
                 .hasSize(1);
         assertThatThrownBy(() -> decode(false, "*1\r\n$" + (word + 1) + "\r\n"))
-                .hasMessage("ERR Protocol error: unauthenticated bulk length");
+                .hasMessage(
+                        "ERR Protocol error: unauthenticated bulk length. Limit: 16384 bytes, and 32768 for the command, before a login");
         assertThatThrownBy(() -> decode(
                         false, "*3\r\n" + ("$" + word + "\r\n" + "a".repeat(word) + "\r\n").repeat(2) + "$1\r\n"))
-                .hasMessage("ERR Protocol error: unauthenticated bulk length");
+                .hasMessage(
+                        "ERR Protocol error: unauthenticated bulk length. Limit: 16384 bytes, and 32768 for the command, before a login");
         assertThat(decoded(false, "a".repeat(word) + "\n")).hasSize(1);
-        assertThatThrownBy(() -> decode(false, "a".repeat(word + 1))).hasMessageEndingWith("too big inline request");
-        assertThatThrownBy(() -> decode(false, "*" + "1".repeat(word))).hasMessageEndingWith("mbulk count string");
+        assertThatThrownBy(() -> decode(false, "a".repeat(word + 1)))
+                .hasMessageEndingWith("too big inline request. Limit: 16384 bytes");
+        assertThatThrownBy(() -> decode(false, "*" + "1".repeat(word)))
+                .hasMessageEndingWith("mbulk count string. Limit: 16384 bytes");
     }
 
     @Test

@@ -271,7 +271,7 @@ class EdgeRespIT {
         assertThat(outputFor(AUTH + "\r\nSET k v\r\nGET k\r\n*1\r\n:1\r\nSET k never\r\n"))
                 .isEqualTo("+OK\r\n+OK\r\n$1\r\nv\r\n-ERR Protocol error: expected '$', got ':'\r\n");
         assertThat(outputFor("*2\r\n$4\r\nAUTH\r\n$100000\r\n"))
-                .isEqualTo("-ERR Protocol error: unauthenticated bulk length\r\n");
+                .startsWith("-ERR Protocol error: unauthenticated bulk length. Limit: 16384 bytes");
         assertThat(outputFor(AUTH + "\r\n*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$99999999\r\n"))
                 .startsWith("+OK\r\n-ERR max request size exceeded");
         assertThat(outputFor("GET \"open\r\n")).contains("unbalanced quotes");

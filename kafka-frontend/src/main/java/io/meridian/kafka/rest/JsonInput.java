@@ -46,7 +46,13 @@ record JsonInput(JsonNode node) {
         } catch (StreamConstraintsException _) {
             throw new HttpException(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                    "the body has more than " + TOKENS_MAX + " JSON tokens, or is nested too deeply");
+                    ("the body is nested too deeply, or has too many or too long JSON tokens."
+                                    + " Limits: %d levels, %d tokens, names of %d characters, numbers of %d digits")
+                            .formatted(
+                                    DEPTH_MAX,
+                                    TOKENS_MAX,
+                                    StreamReadConstraints.DEFAULT_MAX_NAME_LEN,
+                                    StreamReadConstraints.DEFAULT_MAX_NUM_LEN));
         } catch (IOException _) {
             throw HttpException.badRequest("the body is not valid JSON");
         }

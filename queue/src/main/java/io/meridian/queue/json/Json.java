@@ -62,7 +62,9 @@ public final class Json {
         try {
             return MAPPER.readTree(body);
         } catch (StreamConstraintsException _) {
-            throw HttpException.badRequest("the JSON body is nested too deeply, or has too many or too long tokens");
+            throw HttpException.badRequest(("the JSON body is nested too deeply, or has too many or too long tokens."
+                            + " Limits: %d levels, %d tokens, names of %d characters, numbers of %d digits")
+                    .formatted(DEPTH_MAX, TOKENS_MAX, NAME_CHARS_MAX, NUMBER_CHARS_MAX));
         } catch (IOException malformed) {
             JsonLocation at = malformed instanceof JsonProcessingException located ? located.getLocation() : null;
             throw HttpException.badRequest("the body is not valid JSON, or repeats a field"

@@ -34,8 +34,7 @@ final class AdminEndpoints {
     static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /** Errors are plain text, which the command line prints as it is. */
-    static final ErrorFormat ERRORS = (status, message) -> ErrorFormat.TEXT.render(
-            status, status.equals(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE) ? "no body is expected" : message);
+    static final ErrorFormat ERRORS = ErrorFormat.TEXT;
 
     private static final int SCRAPES_MAX = 4;
     private static final int OPERATIONS_MAX = 4;

@@ -174,7 +174,7 @@ final class AdminServerTest {
     @Test
     void malformedHttpIsRefusedAndTheConnectionClosed() throws Exception {
         assertThat(raw("\u0000\u0001garbage\r\n\r\n")).startsWith("HTTP/1.1 400");
-        assertThat(raw("GET /" + "x".repeat(100_000) + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400");
+        assertThat(raw("GET /" + "x".repeat(100_000) + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414");
         assertThat(raw("POST /livez HTTP/1.1\r\nConnection: close\r\nContent-Length: 2000000\r\n\r\n"))
                 .startsWith("HTTP/1.1 413");
         assertThat(get("/livez").statusCode()).isEqualTo(200);
