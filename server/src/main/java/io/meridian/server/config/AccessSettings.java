@@ -27,7 +27,7 @@ public record AccessSettings(
     /** A host name has at most 253 characters, of which a database's name and its dot may take 64. */
     private static final int DOMAIN_CHARS_MAX = 189;
 
-    private static final SettingType<AddressList> ADDRESSES = new SettingType<>(
+    private static final SettingType<AddressList> ADDRESSES = SettingType.list(
             "1 to " + AddressList.ENTRIES_MAX + " IP addresses or CIDR blocks separated by commas, like "
                     + "192.0.2.7, 10.0.0.0/8, 2001:db8::/32",
             AddressList::parse,

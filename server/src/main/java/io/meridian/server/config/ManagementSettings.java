@@ -37,7 +37,7 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
     private static final SettingType<String> EMAIL_ADDRESS =
             new SettingType<>("an e-mail address in ASCII", ManagementSettings::parseEmail, false);
 
-    private static final SettingType<List<String>> NAMES = new SettingType<>(
+    private static final SettingType<List<String>> NAMES = SettingType.list(
             "names separated by commas, like us-east-1, us-west-2", ManagementSettings::parseNames, false);
 
     private static final SettingType<URI> REDIS_ORIGIN = new SettingType<>(

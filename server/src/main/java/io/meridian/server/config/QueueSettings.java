@@ -37,7 +37,7 @@ public record QueueSettings(
         Optional<Path> authorities,
         int deliveriesMax,
         List<String> sourceAddresses) {
-    private static final SettingType<List<String>> RULES = new SettingType<>(
+    private static final SettingType<List<String>> RULES = SettingType.list(
             "rules separated by commas, like 10.0.0.0/8, 192.168.1.5:3000, *.svc.local",
             text -> Stream.of(text.split(","))
                     .map(String::strip)
@@ -70,7 +70,7 @@ public record QueueSettings(
                     + "the node starts.");
     static final Setting<AddressList> SOURCE_ADDRESSES = Setting.optional(
             "queue.source-addresses",
-            new SettingType<>(
+            SettingType.list(
                     "addresses or CIDR blocks separated by commas, like 203.0.113.0/28", AddressList::parse, false),
             "The addresses from which receivers see deliveries come. They are only reported, by `GET /v2/qstash/ipv4`.");
     static final Setting<Boolean> STANDARD_WEBHOOKS = Setting.withDefault(

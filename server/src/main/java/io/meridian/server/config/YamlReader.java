@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -24,12 +25,13 @@ import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Reads a YAML configuration against the {@link Schema}, and collects all its problems.
  *
- * <p>Only mappings and scalars are accepted. Scalars are taken literally: YAML's implicit typing of {@code 0123} or
+ * <p>Only mappings, scalars and lists of scalars are accepted. Scalars are taken literally: YAML's implicit typing of {@code 0123} or
  * {@code no} does not apply.
  */
 final class YamlReader {
@@ -154,13 +156,28 @@ final class YamlReader {
         if (!isPlain(path, node)) {
             return;
         }
-        if (!(node instanceof ScalarNode scalar)) {
-            problems.add(new Problem(
-                    where(node), quoted(path) + ": expected " + setting.type().expected() + ", not a list or section"));
+        String expected = quoted(path) + ": expected " + setting.type().expected();
+        List<Node> items =
+                setting.type().isList() && node instanceof SequenceNode list ? list.getValue() : List.of(node);
+        StringJoiner joined = new StringJoiner(", ");
+        for (Node item : items) {
+            if (!item.equals(node) && !isPlain(path, item)) {
+                return;
+            }
+            if (!(item instanceof ScalarNode scalar)) {
+                String found = setting.type().isList() ? "a section or a nested list" : "a list or section";
+                problems.add(new Problem(where(item), expected + ", not " + found));
+                return;
+            }
+            joined.add(scalar.getValue());
+        }
+        String text = joined.toString();
+        if (items.isEmpty() && !setting.type().accepts(text)) {
+            problems.add(new Problem(where(node), expected + ", not an empty list"));
             return;
         }
-        values.put(primaryPath, new Values.RawValue(setting, scalar.getValue(), where(node)));
-        check(path, setting, scalar.getValue(), where(node)).ifPresent(problems::add);
+        values.put(primaryPath, new Values.RawValue(setting, text, where(node)));
+        check(path, setting, text, where(node)).ifPresent(problems::add);
     }
 
     /** Validates the text of a setting; empty if it is valid. */

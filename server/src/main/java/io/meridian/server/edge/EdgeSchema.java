@@ -23,7 +23,7 @@ public final class EdgeSchema {
     private static final int ORIGINS_MAX = 16;
 
     /** Secret, because a URL that was copied from a client's configuration contains a password. */
-    private static final SettingType<List<OriginAddress>> URLS = new SettingType<>(
+    private static final SettingType<List<OriginAddress>> URLS = SettingType.list(
             "1 to " + ORIGINS_MAX + " URLs like redis://HOST:PORT or rediss://HOST:PORT, separated by commas and "
                     + "without a user, password or database",
             EdgeSchema::parseOrigins,

@@ -36,8 +36,8 @@ final class ConfigurationPage {
              `mvn -pl server -am test -Dtest='ConfigurationPage*' -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.update` -->
 
         A node reads one YAML file, `bin/meridian server --config FILE`; `bin/meridian config check --config FILE` validates it without starting a node. Validation is strict: an unknown or invalid setting is reported with its
-        file, line, column and the expected form, and so is any YAML beyond mappings and plain values (aliases, tags,
-        duplicate keys, several documents). With an invalid file the node does not start, and exits with 78.
+        file, line, column and the expected form, and so is any YAML beyond mappings, lists and plain values (aliases, tags,
+        duplicate keys, several documents). Values that are separated by commas may also be given as a YAML list. With an invalid file the node does not start, and exits with 78.
 
         All nodes of a cluster share one file, except for `node` and possibly `data` and `listen`, which are easiest
         to set through the environment.

@@ -57,6 +57,19 @@ final class EdgeConfigTest {
                 .containsExactly("rediss://b:1", "redis://[::1]:6379", "redis://a:2");
     }
 
+    @Test
+    void settingsWithSeveralValuesTakeLists() throws Exception {
+        String origins = "origins:\n  - redis://b:1\n  - redis://[::1]:2\n";
+
+        assertThat(load(origins, Map.of()).settings().origins())
+                .map(Object::toString)
+                .containsExactly("redis://b:1", "redis://[::1]:2");
+        assertThatThrownBy(() -> load(origins + "name: [a, b]", Map.of())).hasMessageContaining("not a list");
+        assertThatThrownBy(() -> load("origins: [[redis://a]]", Map.of())).hasMessageContaining("'origins': expected");
+        assertThatThrownBy(() -> load("origins: [redis://a, ~]", Map.of())).hasMessageContaining("has no value");
+        assertThatThrownBy(() -> load("origins: []", Map.of())).hasMessageContaining("not an empty list");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

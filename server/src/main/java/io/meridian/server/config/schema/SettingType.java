@@ -25,8 +25,9 @@ import java.util.regex.Pattern;
  * @param expected describes a valid text, completing the phrase "expected ..."
  * @param parser throws IllegalArgumentException for an invalid text; its message is not shown
  * @param isSecret whether the text must never be shown
+ * @param isList whether the text holds values separated by commas, which a file may also give as a YAML list
  */
-public record SettingType<T>(String expected, Function<String, T> parser, boolean isSecret) {
+public record SettingType<T>(String expected, Function<String, T> parser, boolean isSecret, boolean isList) {
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,9})?)(?: ?([A-Za-z]+))?");
     private static final Map<String, Long> BYTES_OF = sizeUnits();
     private static final Map<String, Long> MILLIS_OF =
@@ -56,6 +57,16 @@ public record SettingType<T>(String expected, Function<String, T> parser, boolea
     public static final SettingType<String> WORD =
             of("a word without white space", text -> accept(text.matches("\\S+"), text));
     public static final SettingType<String> SECRET = new SettingType<>(WORD.expected(), WORD.parser(), true);
+
+    /** A type with a single value. */
+    public SettingType(String expected, Function<String, T> parser, boolean isSecret) {
+        this(expected, parser, isSecret, false);
+    }
+
+    /** A type with several values, whose parser splits the text at commas. */
+    public static <T> SettingType<T> list(String expected, Function<String, T> parser, boolean isSecret) {
+        return new SettingType<>(expected, parser, isSecret, true);
+    }
 
     private static <T> SettingType<T> of(String expected, Function<String, T> parser) {
         return new SettingType<>(expected, parser, false);
