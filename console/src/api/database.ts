@@ -38,6 +38,8 @@ export interface Database {
   daily_backup_enabled: boolean;
   allowed_ip_ranges: string[];
   requires_signature: boolean;
+  /** Absent unless the database was created at run time. */
+  read_only_topics?: "none" | "ordinary" | "all";
 }
 
 const REFRESH_MILLIS = 15_000;

@@ -28,6 +28,25 @@ function whyNoTokens(caller: Caller, database: Database): string {
   return `This node cannot show the tokens again: that needs the management.token-key that issued them. ${remedy}`;
 }
 
+const READ_ONLY_TOPICS = {
+  none: "It reads no topics or change feeds.",
+  ordinary: "It lists and reads topics, but no change feeds.",
+  all: "It lists and reads all topics, including change feeds, which show the names of keys.",
+};
+
+function TokenRights(): ReactNode {
+  const topics = useDatabase().read_only_topics;
+  return (
+    <p className="field-hint">
+      Unless ACL rules say otherwise, the standard token reads and writes all keys, topics and the queue.{" "}
+      {topics === undefined
+        ? "A read-only token lists and reads all keys, topics and change feeds, so keep it secret."
+        : `The read-only token reads any key whose name it knows, but cannot list keys. ${READ_ONLY_TOPICS[topics]} ` +
+          "The owner can change its right to topics under Settings, Access."}
+    </p>
+  );
+}
+
 function Endpoints({ addresses, login }: { addresses: Addresses; login: Login }): ReactNode {
   const allowed = useDatabase().allowed_ip_ranges;
   const url = render(urlWithToken, addresses, login);
@@ -153,6 +172,7 @@ export default function ConnectView(): ReactNode {
               )}
             </QueryView>
           )}
+          <TokenRights />
           {isOwnToken && <p className="field-hint">You signed in with this token. Only the owner can rotate it.</p>}
           {!isOwnToken && first.isReadOnly && (
             <p className="field-hint">Your key is read-only, so it shows only the read-only token.</p>

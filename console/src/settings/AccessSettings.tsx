@@ -68,11 +68,47 @@ function SignatureCard(): ReactNode {
   );
 }
 
+function ReadOnlyTopicsCard(): ReactNode {
+  const granted = useDatabase().read_only_topics;
+  const form = useSettingsForm(
+    ({ read_only_topics }) => ({ read_only_topics }),
+    (changed) => changed,
+  );
+  const topics = form.values.read_only_topics;
+  return (
+    <SettingsCard
+      title="Read-only token"
+      description="It may be public. It reads any key whose name it knows, but cannot list keys."
+      form={form}
+      facts={[
+        ["Topics", granted === "none" ? "Not readable" : "Readable"],
+        ["Change feeds", granted === "all" ? "Readable" : "Not readable"],
+      ]}
+    >
+      <Checkbox
+        label="Let it read topics"
+        isSelected={topics !== "none"}
+        onChange={(isOn) => form.set({ read_only_topics: isOn ? "ordinary" : "none" })}
+      />
+      {topics !== "none" && (
+        <Checkbox
+          label="Include change feeds"
+          hint="A feed shows the names of the keys that change, so the token can then read their values too."
+          isSelected={topics === "all"}
+          onChange={(isOn) => form.set({ read_only_topics: isOn ? "all" : "ordinary" })}
+        />
+      )}
+    </SettingsCard>
+  );
+}
+
 export function AccessSettings(): ReactNode {
+  const isCreated = useDatabase().read_only_topics !== undefined;
   return (
     <>
       <AllowListCard />
       <SignatureCard />
+      {isCreated && <ReadOnlyTopicsCard />}
     </>
   );
 }

@@ -187,6 +187,64 @@ class TopicApiIT {
     }
 
     @Test
+    void theReadOnlyTokenReadsFeedsOnlyWhileTheOwnerGrantsIt() {
+        String path = "/v2/redis/database/" + id;
+        JsonNode database = alice.get(path).ok();
+        assertThat(database.get("read_only_topics").asText()).isEqualTo("ordinary");
+        for (String command : List.of(
+                "['TOPIC.FEED','ADD','changes','session:*','WITHVALUES']",
+                "['TOPIC.FEED','ADD','ended','session:*']",
+                "['SET','session:unknown','private']",
+                "['TOPIC.FEED','DEL','ended']")) {
+            ManagementClient.rest(database, "rest_token", command).ok();
+        }
+        assertReadOnlyTokenReads(database, "clicks");
+
+        alice.send("PATCH", path, "{'read_only_topics':'all'}").ok();
+        assertReadOnlyTokenReads(database, "changes", "clicks", "ended");
+
+        alice.send("PATCH", path, "{'read_only_topics':'some'}").fails(400, "none, ordinary or all");
+        alice.send("PATCH", path, "{'read_only_topics':'none'}").ok();
+        assertReadOnlyTokenReads(database);
+    }
+
+    private void assertReadOnlyTokenReads(JsonNode database, String... topics) {
+        String token = database.get("read_only_rest_token").asText();
+        String name = database.get("name").asText() + "/default_ro";
+        ManagementClient reader = alice.with("Authorization", "Bearer " + token);
+        Await.until(
+                "the token lists " + List.of(topics),
+                () -> reader.get(BASE + "topics/" + id)
+                        .ok()
+                        .findValuesAsText("topic_name")
+                        .equals(List.of(topics)));
+        String basic = Base64.getEncoder().encodeToString((name + ":" + token).getBytes(StandardCharsets.UTF_8));
+        ManagementClient rest = new ManagementClient(
+                kafka.cluster().restUrl(KafkaFixture.NODE), Map.of("Authorization", "Basic " + basic));
+        assertThat(rest.get("/topics").ok().fieldNames()).toIterable().containsExactlyInAnyOrder(topics);
+        for (String feed : List.of("changes", "ended")) {
+            // The management API returns the key in Base64.
+            String key = "'topic:" + feed + ":0'";
+            assertThat(List.of(
+                            reader.get(BASE + "topic/" + id + "." + feed + "/records"),
+                            rest.post("/fetch", "{'topic':'%s','partition':0,'offset':0}".formatted(feed)),
+                            ManagementClient.rest(database, "read_only_rest_token", "['XRANGE'," + key + ",'-','+']"),
+                            ManagementClient.rest(
+                                    database,
+                                    "read_only_rest_token",
+                                    "['XREAD','BLOCK','50','STREAMS'," + key + ",'0']")))
+                    .allSatisfy(answer -> assertThat(answer.body().contains("session:unknown")
+                                    || answer.body().contains("c2Vzc2lvbjp1bmtub3du"))
+                            .as(answer.body())
+                            .isEqualTo(List.of(topics).contains(feed)));
+        }
+        try (KafkaConsumer<String, String> consumer =
+                new SaslUser(name, token).on(kafka.clients(), SaslUser.PLAIN).consumer()) {
+            assertThat(consumer.listTopics()).containsOnlyKeys(topics);
+        }
+    }
+
+    @Test
     @Tag("long")
     void pagesMeetInBothDirectionsAcrossAbortedAndLargeRecords() {
         produce(3, "small");

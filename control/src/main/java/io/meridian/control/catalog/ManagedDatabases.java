@@ -219,6 +219,9 @@ public final class ManagedDatabases {
             }
             if (hasLevel4(before)) {
                 after = RecordRules.withGenerations(before, after);
+            } else if (after.getReadOnlyTopics() != before.getReadOnlyTopics()) {
+                throw Kind.INVALID.error(
+                        "the read-only token's topics can be set from feature level 4: finish the upgrade");
             }
             RecordRules.checkUpdate(before, after);
             return writeNext(batch, after.toBuilder());

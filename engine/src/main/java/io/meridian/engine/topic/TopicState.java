@@ -42,6 +42,7 @@ public final class TopicState {
     private boolean isShortOfDisk;
 
     private boolean hasChangedTotals;
+    private boolean hidesFeeds;
 
     public TopicState(SegmentKeyspace keys, TopicLimits limits, List<TopicExtension> extensions) {
         this.keys = keys;
@@ -112,8 +113,13 @@ public final class TopicState {
         return keys.featureLevel();
     }
 
+    /** Makes a read see no topic that has or had a change feed. */
+    public void hideFeeds() {
+        hidesFeeds = true;
+    }
+
     public Topics topics() {
-        return new Topics(this);
+        return new Topics(this, hidesFeeds);
     }
 
     /** Throws if the topic has no such partition. */

@@ -4,6 +4,7 @@ package io.meridian.engine.topic;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.model.ChangeFeed;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicError;
@@ -14,14 +15,22 @@ import java.util.stream.Stream;
 public final class Topics {
     private final TopicState state;
     private final Tables tables;
+    private final boolean hidesFeeds;
 
-    Topics(TopicState state) {
+    Topics(TopicState state, boolean hidesFeeds) {
+        this.hidesFeeds = hidesFeeds;
         this.state = state;
         this.tables = state.tables();
     }
 
     public Optional<Topic> find(String name) {
-        return tables.find(TopicTables.TOPICS, Key.of(name));
+        return tables.find(TopicTables.TOPICS, Key.of(name)).filter(this::isVisible);
+    }
+
+    private boolean isVisible(Topic topic) {
+        return !hidesFeeds
+                || (tables.find(ChangeFeed.TABLE, Key.of(topic.name())).isEmpty()
+                        && tables.find(ChangeFeed.ENDED, Key.of(topic.name())).isEmpty());
     }
 
     public Optional<Topic> find(long number) {
@@ -38,7 +47,7 @@ public final class Topics {
 
     /** All topics, by name. The quota of partitions bounds their number. */
     public Stream<Topic> all() {
-        return tables.rows(TopicTables.TOPICS, Key.ROOT).map(Tables.Row::value);
+        return tables.rows(TopicTables.TOPICS, Key.ROOT).map(Tables.Row::value).filter(this::isVisible);
     }
 
     /** Throws whatever {@link #create} would. */

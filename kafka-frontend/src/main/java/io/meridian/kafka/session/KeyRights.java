@@ -6,6 +6,8 @@ import io.meridian.engine.Args;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Permissions;
 import io.meridian.kafka.api.TopicRights;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecord.ReadOnlyTopics;
 import io.meridian.router.common.Access;
 
 /**
@@ -14,18 +16,37 @@ import io.meridian.router.common.Access;
  *
  * @param isPublic whether anybody may have the user's token. A commit would then let anybody make a consumer skip
  *     records
+ * @param readsTopics false if the database's owner has withdrawn the user's right to topics
  */
-record KeyRights(Permissions permissions, CommandTable commands, boolean isPublic) implements TopicRights {
+record KeyRights(Permissions permissions, CommandTable commands, boolean isPublic, boolean readsTopics)
+        implements TopicRights {
     static KeyRights of(Access access, CommandTable commands) {
-        boolean isPublic = access.definition().isCreated()
+        boolean isPublic = isPublic(access);
+        return new KeyRights(
+                access.permissions(), commands, isPublic, !isPublic || grantOf(access) != ReadOnlyTopics.NO_TOPICS);
+    }
+
+    /** Whether change feeds are hidden from the user: they show the names of keys, which it may not list. */
+    static boolean hidesFeeds(Access access) {
+        return isPublic(access) && grantOf(access) != ReadOnlyTopics.ALL_TOPICS;
+    }
+
+    private static ReadOnlyTopics grantOf(Access access) {
+        return access.definition()
+                .record()
+                .map(DatabaseRecord::getReadOnlyTopics)
+                .orElse(ReadOnlyTopics.ORDINARY);
+    }
+
+    private static boolean isPublic(Access access) {
+        return access.definition().isCreated()
                 && access.user().equals(DatabaseTokens.READ_ONLY_USER)
                 && !access.isReadOnlyKey();
-        return new KeyRights(access.permissions(), commands, isPublic);
     }
 
     @Override
     public boolean mayConsume(String topic) {
-        return allows("XRANGE", "topic:" + topic, "-", "+");
+        return readsTopics && allows("XRANGE", "topic:" + topic, "-", "+");
     }
 
     @Override
@@ -46,7 +67,7 @@ record KeyRights(Permissions permissions, CommandTable commands, boolean isPubli
 
     @Override
     public boolean mayMonitorGroup(String group) {
-        return allows("XRANGE", "group:" + group, "-", "+");
+        return readsTopics && allows("XRANGE", "group:" + group, "-", "+");
     }
 
     @Override

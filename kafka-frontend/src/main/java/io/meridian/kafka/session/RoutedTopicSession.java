@@ -157,7 +157,12 @@ public final class RoutedTopicSession implements TopicSession {
 
     /** Decodes the result on the caller's thread, so that a large one does not delay the event loop. */
     private <R> R await(TopicOperation<R> operation, Args line, Consistency level) {
-        return TopicCommands.resultOf(operation, execute(line, level).join());
+        // The read itself leaves feeds out, because a topic may get one after any earlier check.
+        boolean hidesFeeds = operation instanceof TopicOperation.Read && KeyRights.hidesFeeds(access());
+        return TopicCommands.resultOf(
+                operation,
+                execute(hidesFeeds ? TopicCommands.withoutFeeds(line) : line, level)
+                        .join());
     }
 
     private CompletableFuture<Reply> execute(Args line, Consistency level) {

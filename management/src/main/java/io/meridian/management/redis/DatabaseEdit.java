@@ -2,6 +2,7 @@
 package io.meridian.management.redis;
 
 import io.meridian.control.placement.Locations;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.identity.Principal;
@@ -12,6 +13,7 @@ import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Limit;
 import io.meridian.metadata.Names;
 import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecord.ReadOnlyTopics;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.proto.PlacementRecord;
 import java.util.ArrayList;
@@ -263,6 +265,29 @@ final class DatabaseEdit {
             mayRevoke = true;
         }
         return this;
+    }
+
+    DatabaseEdit readOnlyTopics(@Nullable String word) {
+        if (word != null) {
+            if (!DatabaseIds.isCreated(record.getId())) {
+                throw ApiErrors.invalid("'read_only_topics' is only for created databases: use ACL SETUSER");
+            }
+            record.setReadOnlyTopics(Stream.of(ReadOnlyTopics.values())
+                    .filter(topics -> wordOf(topics).equals(word))
+                    .findFirst()
+                    .orElseThrow(() -> ApiErrors.invalid("'read_only_topics' must be none, ordinary or all")));
+            changed.add("read-only topics " + word);
+            mayRevoke = true;
+        }
+        return this;
+    }
+
+    static String wordOf(ReadOnlyTopics topics) {
+        return switch (topics) {
+            case NO_TOPICS -> "none";
+            case ORDINARY, UNRECOGNIZED -> "ordinary";
+            case ALL_TOPICS -> "all";
+        };
     }
 
     DatabaseEdit budget(@Nullable Long budget) {

@@ -113,6 +113,10 @@ public final class DatabaseEndpoints {
 
             @Nullable Boolean requiresSignature,
 
+            @Doc("The topics that the read-only token may read: none, ordinary, or all, which includes change feeds.")
+            @Nullable
+            String readOnlyTopics,
+
             @Doc("For operators: an account, or 'team:' and a team's id.") @Nullable
             String owner) {
         boolean isEmpty() {
@@ -131,6 +135,7 @@ public final class DatabaseEndpoints {
                             allowedIps,
                             allowedIpRanges,
                             requiresSignature,
+                            readOnlyTopics,
                             owner)
                     .allMatch(Objects::isNull);
         }
@@ -324,6 +329,7 @@ public final class DatabaseEndpoints {
                         .consistency(body.consistency())
                         .allowedIps(allowList(body.allowedIps(), body.allowedIpRanges()))
                         .requiresSignature(body.requiresSignature())
+                        .readOnlyTopics(body.readOnlyTopics())
                         .budget(body.budget()));
         return views.of(call, updated, true);
     }

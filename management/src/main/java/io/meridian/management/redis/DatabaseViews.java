@@ -4,6 +4,7 @@ package io.meridian.management.redis;
 import io.meridian.control.catalog.DatabaseTokens;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.placement.Locations;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.identity.Accounts;
@@ -211,6 +212,7 @@ public final class DatabaseViews {
                 placement.getDedicated(),
                 states.isAsleep(record).orElse(null),
                 record.getRequiresSignature(),
+                DatabaseIds.isCreated(record.getId()) ? DatabaseEdit.wordOf(record.getReadOnlyTopics()) : null,
                 standard.signingKeyId(),
                 standard.signingKey(),
                 readOnly.signingKeyId(),

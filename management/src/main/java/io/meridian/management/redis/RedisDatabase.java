@@ -108,6 +108,11 @@ public record RedisDatabase(
         Boolean asleep,
 
         @Doc("Whether REST requests must be signed.") boolean requiresSignature,
+
+        @Doc("The topics that the read-only token may read: none, ordinary or all. Only for created databases.")
+        @Nullable
+        String readOnlyTopics,
+
         @Nullable String signingKeyId,
         @Nullable String signingKey,
         @Nullable String readOnlySigningKeyId,

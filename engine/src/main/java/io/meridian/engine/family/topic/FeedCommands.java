@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Help;
@@ -78,7 +79,16 @@ final class FeedCommands {
     /** {@code TOPIC.FEED DEL topic}, which keeps the topic and its records. */
     static Command.Mutation delete(Args args) {
         Key key = Key.of(TopicClientCommands.topicAt(args, 2));
-        return (keys, _) -> new Tables(keys.hiddenKeys()).remove(ChangeFeed.TABLE, key) ? Reply.ONE : Reply.ZERO;
+        return (keys, _) -> {
+            Tables tables = new Tables(keys.hiddenKeys());
+            if (!tables.remove(ChangeFeed.TABLE, key)) {
+                return Reply.ZERO;
+            }
+            if (keys.hiddenKeys().featureLevel() >= FeatureLevels.LEVEL_4) {
+                tables.put(ChangeFeed.ENDED, key, true);
+            }
+            return Reply.ONE;
+        };
     }
 
     /** {@code TOPIC.FEED LIST}. A restore or a failover may leave a feed in a database that has several homes. */

@@ -24,6 +24,9 @@ public record ChangeFeed(
     /** By the topic's name. */
     public static final Table<ChangeFeed> TABLE = Table.of(180, ChangeFeed.class);
 
+    /** From feature level 4, by name: the topics whose feed has ended. They still have its records. */
+    public static final Table<Boolean> ENDED = Table.of(181, Boolean.class);
+
     public ChangeFeed with(TopicLimits limits, boolean isSuspended) {
         return new ChangeFeed(topic, number, pattern, hasValues, limits, isSuspended, splitOverflowMillis);
     }

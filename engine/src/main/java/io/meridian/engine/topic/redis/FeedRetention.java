@@ -94,6 +94,7 @@ public final class FeedRetention implements TopicExtension {
     @Override
     public void onDeleted(TopicState state, Topic topic) {
         state.tables().remove(ChangeFeed.TABLE, Key.of(topic.name()));
+        state.tables().remove(ChangeFeed.ENDED, Key.of(topic.name()));
     }
 
     @Override
