@@ -70,6 +70,7 @@ function outlookOf(groups: readonly Group[]): string {
 /** What needs the operator's attention, whichever group is selected. */
 export function Alerts({ status }: { status: ClusterStatus }): ReactNode {
   const others = nodesOf(status).filter((node) => node.name !== status.served_by);
+  const troubled = nodesOf(status).filter((node) => node.responds && node.problem !== undefined);
   const leaderless = status.groups.filter((group) => group.state === "no-leader").map((group) => group.id);
   return (
     <>
@@ -83,6 +84,13 @@ export function Alerts({ status }: { status: ClusterStatus }): ReactNode {
         <Notice tone="danger">
           No leader, and so no writes, in <Link href={groupRoute(leaderless[0])}>{some(leaderless)}</Link>.{" "}
           {outlookOf(status.groups)} If this lasts, <Link href={routes.doctor}>run the doctor</Link>.
+        </Notice>
+      )}
+      {troubled[0] !== undefined && (
+        <Notice tone="warning">
+          {troubled[0].name}: {troubled[0].problem}.{" "}
+          {troubled.length > 1 && `There are problems on ${some(troubled.slice(1).map(({ name }) => name))} too. `}
+          <Link href={routes.doctor}>Run the doctor</Link>
         </Notice>
       )}
       {status.change !== undefined && (

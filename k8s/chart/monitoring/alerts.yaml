@@ -88,6 +88,13 @@ groups:
         annotations:
           summary: Keys use more than 90 % of the memory limit on {{ $labels.instance }}, and none are being evicted.
           runbook_url: docs/runbooks.md#a-big-key
+      - alert: MeridianDatabaseFillsNode
+        expr: meridian_memory_share_reached_bytes > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Database {{ $labels.database }} has filled its share of the memory of {{ $labels.instance }}, and gets OOM.
+          runbook_url: docs/runbooks.md#a-big-key
       - alert: MeridianProcessorBusy
         expr: process_cpu_usage > 0.9 and on (job, instance) meridian_node
         for: 15m

@@ -204,6 +204,19 @@ tests:
               summary: Keys use more than 90 % of the memory limit on a, and none are being evicted.
               runbook_url: docs/runbooks.md#a-big-key
 
+  - name: a database has filled its share of a node
+    input_series:
+      - {series: 'meridian_memory_share_reached_bytes{instance="a", database="shop"}', values: 88x10}
+    alert_rule_test:
+      - {alertname: MeridianDatabaseFillsNode, eval_time: 4m, exp_alerts: []}
+      - alertname: MeridianDatabaseFillsNode
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, database: shop}
+            exp_annotations:
+              summary: Database shop has filled its share of the memory of a, and gets OOM.
+              runbook_url: docs/runbooks.md#a-big-key
+
   - name: a node is busy, and so is a process that is not a node
     input_series:
       - {series: 'meridian_node{instance="a", cluster="shop", region="us", node="a"}', values: 1x60}

@@ -22,6 +22,7 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
 import io.meridian.store.membership.KeptVoters;
 import io.meridian.store.membership.Replacement;
+import io.meridian.store.memory.Crowding;
 import io.meridian.store.memory.HeapSpace;
 import io.meridian.store.memory.MemoryBudget;
 import io.meridian.store.memory.MemoryPauses;
@@ -435,6 +436,10 @@ public final class Store implements AutoCloseable {
         return memory.rules();
     }
 
+    public Crowding crowding() {
+        return memory.crowding();
+    }
+
     /** Sets the memory rules, effective from the next entry that this node builds as leader. */
     public void memoryRules(MemoryRules rules) {
         memory.rules(rules);
@@ -443,11 +448,6 @@ public final class Store implements AutoCloseable {
     /** Sets one database's rules, which override those in {@link #memoryRules(MemoryRules)}. Takes constant time. */
     public void databaseRules(int database, MemoryRules.DatabaseRules rules) {
         memory.rules().overrides().put(database, rules);
-    }
-
-    /** Undoes {@link #databaseRules}. */
-    public void removeDatabaseRules(int database) {
-        memory.rules().overrides().remove(database);
     }
 
     private Map<Integer, Long> memoryByDatabase() {

@@ -27,6 +27,7 @@ import io.meridian.store.segment.repair.RepairStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +59,8 @@ public final class Doctor {
     private volatile @Nullable Supplier<BackupStorage> backupStorage;
     // Null while the node starts or stops.
     private volatile @Nullable EdgeRegistry edges;
+
+    private volatile Supplier<Optional<Finding>> memory = Optional::empty;
 
     public Doctor(String self, String version, RecentAudit audit) {
         this.self = self;
@@ -101,6 +104,12 @@ public final class Doctor {
         edges = registry;
     }
 
+    /** Registers the check of memory shares, which must not block: it is also part of the cluster's status. */
+    public void reportMemory(Supplier<Optional<Finding>> check) {
+        memory = check;
+        check("memory shares", () -> check.get().stream().toList());
+    }
+
     /** Registers the operations and answers other nodes until the result is closed. */
     public AutoCloseable attach(Store store, Supplier<Topology> topology, OperationRegistry operations) {
         StoreHealth vitals = new StoreHealth(store);
@@ -116,6 +125,7 @@ public final class Doctor {
         return () -> {
             attached = null;
             edges = null;
+            memory = Optional::empty;
             checks.clear();
         };
     }
@@ -207,6 +217,7 @@ public final class Doctor {
         return report.setVersion(version)
                 .setLevelKnown(vitals.levels().known())
                 .setLevelAllowed(vitals.levels().allowed())
+                .setMemoryProblem(memory.get().map(Finding::problem).orElse(""))
                 .setDiskHangs(vitals.diskHangs())
                 .build();
     }

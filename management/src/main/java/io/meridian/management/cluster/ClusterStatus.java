@@ -38,7 +38,7 @@ record ClusterStatus(
             @Doc("Whether it is being removed.") boolean leaving,
             @Nullable String version,
 
-            @Doc("Why it did not answer, or that its disk hangs.") @Nullable
+            @Doc("Why it did not answer, that its disk hangs, or which databases fill its memory.") @Nullable
             String problem) {}
 
     record ClusterGroup(
@@ -119,9 +119,14 @@ record ClusterStatus(
                 report != null,
                 found.topology().isLeaving(node.id()),
                 report == null ? null : report.getVersion(),
-                report != null && report.getDiskHangs()
-                        ? "its disk hangs"
-                        : found.unresponsive().get(name));
+                report == null ? found.unresponsive().get(name) : problemOf(report));
+    }
+
+    private static @Nullable String problemOf(Diagnostics report) {
+        if (report.getDiskHangs()) {
+            return "its disk hangs";
+        }
+        return report.getMemoryProblem().isEmpty() ? null : report.getMemoryProblem();
     }
 
     private static ClusterGroup groupOf(Group group, ClusterDiagnostics found) {

@@ -190,7 +190,7 @@ public final class Evictions {
                     && (!policy.isVolatile() || hasVictims(group, database, policy))) {
                 sections.add(new Section.Evicting(database));
             }
-            if (isFull && (memory.isOverdrawn(database, used) || memory.isOverdrawn(freeBytes()))) {
+            if (isFull && memory.bytesUntilOverdrawn(database, used, freeBytes()) < 0) {
                 sections.add(new Section.Overdrawn(database));
                 if (group.featureLevel() >= FeatureLevels.LEVEL_2 && memory.hasReserve(database, used, freeBytes())) {
                     sections.add(new Section.Reserve(database));

@@ -17,8 +17,15 @@ import java.util.function.Supplier;
  * <p>A node holds databases of many groups, and each leader evicts only its own keys. A database below its fair share
  * must not evict because another region's data grows. It is therefore lent memory while others exceed their share and
  * can evict; their leaders see that the node is over its limit, and free that memory.
+ *
+ * <p>If the node has several databases, each may hold at most {@link #FAIR_FACTOR} times the free memory. So the
+ * largest is refused first, or evicts, and smaller ones keep room until they are as large. These are the dynamic
+ * thresholds of Choudhury and Hahne, which need neither the number of databases nor the sizes of the others.
  */
 public final class MemoryBudget {
+    /** A single large database can fill eight ninths of a node that it shares. */
+    private static final int FAIR_FACTOR = 8;
+
     /** A node may exceed its limit by the limit divided by this, because eviction lags slightly behind writes. */
     private static final int SLACK_DIVISOR = 32;
 
@@ -45,6 +52,7 @@ public final class MemoryBudget {
     private final LongSupplier headroom;
     private final BooleanSupplier isHeapFull;
     private final RuleOverrides overrides = new RuleOverrides();
+    private final Crowding crowding = new Crowding();
     private volatile MemoryRules rules;
     private volatile boolean areRulesCommon;
     private volatile Lent lent = Lent.NOTHING;
@@ -91,9 +99,24 @@ public final class MemoryBudget {
         usedByPayers = 0;
     }
 
-    /** Whether {@link #freeBytes} alone suffices, because no database has its own limit or evicts. */
+    /** Whether {@link #freeBytes} alone suffices, because no database has its own limit, evicts, or nears its share. */
     public boolean hasSingleLimit() {
-        return areRulesCommon && !overrides.isAnyRestrictive();
+        // An entry may take half of the free memory, hence the factor of two.
+        return areRulesCommon && !overrides.isAnyRestrictive() && !isSharedAndHasLessThan(FAIR_FACTOR / 2);
+    }
+
+    private boolean isSharedAndHasLessThan(int limitDivisor) {
+        return overrides.isShared() && freeBytes() < Math.min(rules.bytesMax(), BYTES_MAX) / limitDivisor;
+    }
+
+    /** How much a database can grow until it holds the factor times the free memory; negative if it holds more. */
+    private static long growthUntil(int factor, long databaseBytes, long leftOnNode) {
+        return leftOnNode - Math.ceilDiv(leftOnNode + databaseBytes, factor + 1);
+    }
+
+    /** The databases that have reached their share of the node. */
+    public Crowding crowding() {
+        return crowding;
     }
 
     /** Whether this many more bytes fit. */
@@ -119,7 +142,11 @@ public final class MemoryBudget {
      * @param leftOnNode the free bytes on the fullest node that has the database
      */
     public long freeBytesFor(int database, long databaseBytes, long leftOnNode) {
-        long left = leftOnNode + lent.to(database) - headroomLeftBy(database, databaseBytes + leftOnNode);
+        long left = leftOnNode - headroomLeftBy(database, databaseBytes + leftOnNode);
+        if (overrides.isShared()) {
+            left = Math.min(left, growthUntil(FAIR_FACTOR, databaseBytes, leftOnNode));
+        }
+        left += lent.to(database);
         return Math.min(left < 0 ? -shareOf(-left, databaseBytes) : left, rules.bytesMaxOf(database) - databaseBytes);
     }
 
@@ -150,6 +177,17 @@ public final class MemoryBudget {
         return databaseBytes - limit > limit / OVERDRAWN_DIVISOR;
     }
 
+    /**
+     * How much a database can grow until it has taken half of the room that it must leave to others. Small ones are not
+     * bound by this, because they have not caused the shortage.
+     */
+    private long bytesUntilFarOverShare(long databaseBytes, long leftOnNode) {
+        long small = Math.min(rules.bytesMax(), BYTES_MAX) / FAIR_FACTOR;
+        return overrides.isShared()
+                ? Math.max(small - databaseBytes, growthUntil(2 * FAIR_FACTOR, databaseBytes, leftOnNode))
+                : Long.MAX_VALUE;
+    }
+
     /** How much a node with this many bytes {@link #freeBytes} can add before it is far over its limit. */
     public long bytesUntilOverdrawn(long left) {
         return left + Math.min(rules.bytesMax(), BYTES_MAX) / OVERDRAWN_DIVISOR;
@@ -158,7 +196,8 @@ public final class MemoryBudget {
     /** The same for a database of this size, which is also bound by its node's limit. */
     public long bytesUntilOverdrawn(int database, long databaseBytes, long leftOnNode) {
         long limit = Math.min(rules.bytesMaxOf(database), BYTES_MAX);
-        return Math.min(limit + limit / OVERDRAWN_DIVISOR - databaseBytes, bytesUntilOverdrawn(leftOnNode));
+        long onNode = Math.min(bytesUntilOverdrawn(leftOnNode), bytesUntilFarOverShare(databaseBytes, leftOnNode));
+        return Math.min(limit + limit / OVERDRAWN_DIVISOR - databaseBytes, onNode);
     }
 
     /** Whether scripts get an overdraft on a node with this many bytes {@link #freeBytes}, even if it is overdrawn. */
@@ -200,18 +239,22 @@ public final class MemoryBudget {
     }
 
     /**
-     * Recomputes which databases are lent memory. Call it on every tick.
+     * Recomputes which databases are lent memory, and which have reached their share. Call it on every tick.
      *
      * @param usedByEach the bytes of each non-empty database, by id; called only when needed
      */
     public void rebalance(Supplier<Map<Integer, Long>> usedByEach) {
+        boolean isCrowded = isSharedAndHasLessThan(FAIR_FACTOR);
+        Map<Integer, Long> sizes = isCrowded ? usedByEach.get() : Map.of();
+        // A large write is refused somewhat before the share is reached.
+        crowding.update(sizes, rules, isCrowded ? freeBytes() * (FAIR_FACTOR - 1) : 0);
         long slack = Math.min(rules.bytesMax(), BYTES_MAX) / SLACK_DIVISOR;
         if (hasSingleLimit() || freeBytes() > slack) {
             lent = Lent.NOTHING;
             usedByPayers = 0;
             return;
         }
-        Map<Integer, Long> all = usedByEach.get();
+        Map<Integer, Long> all = isCrowded ? sizes : usedByEach.get();
         long share = rules.bytesMax() / Math.max(1, all.size());
         long max = Math.min(slack, surplus(all, share));
         Map<Integer, Long> databases = new HashMap<>();

@@ -14,6 +14,7 @@ public final class RuleOverrides {
     // How many of the rules have a limit or a policy that evicts.
     private volatile int restrictive;
     private volatile long version;
+    private volatile boolean isShared;
 
     RuleOverrides() {}
 
@@ -39,6 +40,15 @@ public final class RuleOverrides {
 
     private static int weightOf(@Nullable DatabaseRules own) {
         return own != null && own.isRestrictive() ? 1 : 0;
+    }
+
+    /** Sets whether the node has several databases, so that each must leave room for smaller ones. */
+    public void share(boolean hasSeveral) {
+        isShared = hasSeveral;
+    }
+
+    boolean isShared() {
+        return isShared;
     }
 
     /** Increases with every change. */

@@ -35,6 +35,29 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void theLargestDatabaseOfASharedNodeIsRefusedFirst() {
+        room.rules().overrides().share(true);
+        used = 100;
+        assertThat(room.hasSingleLimit()).isTrue();
+        assertThat(room.freeBytesFor(1, 0, 900)).isEqualTo(800);
+
+        used = 900;
+        room.rebalance(() -> Map.of(1, 800L, 2, 100L));
+
+        assertThat(room.hasSingleLimit()).isFalse();
+        assertThat(room.freeBytesFor(1, 800, 100)).isZero();
+        assertThat(room.freeBytesFor(2, 100, 100)).isEqualTo(77);
+        assertThat(room.crowding().largest()).containsExactly(new Crowding.Holder(1, 800));
+        assertThat(room.bytesUntilOverdrawn(1, 800, 50)).isZero();
+        assertThat(room.bytesUntilOverdrawn(1, 801, 49)).isNegative();
+        assertThat(room.bytesUntilOverdrawn(2, 100, 0)).isPositive();
+
+        used = 100;
+        room.rebalance(() -> Map.of(2, 100L));
+        assertThat(room.crowding().largest()).isEmpty();
+    }
+
+    @Test
     void removalsFreeMemoryImmediately() {
         used = 1_001;
         assertThat(room.fits(0)).isFalse();

@@ -8,6 +8,7 @@ import io.meridian.server.config.NodeConfig;
 import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.store.Store;
 import io.meridian.store.memory.MemoryRules;
+import io.meridian.store.memory.RuleOverrides;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,13 +75,19 @@ public final class LiveLimits {
 
     /** Passes the memory rules of each managed database to the store. Call it before the catalog first changes. */
     public void follow(Catalog catalog, Store store) {
+        RuleOverrides overrides = store.memoryRules().overrides();
+        overrides.share(hasSeveralDatabases());
         catalog.onChange(change -> {
             Optional<MemoryRules.DatabaseRules> rules =
                     change.after().filter(Database::isManaged).map(LiveLimits::rulesOf);
-            rules.ifPresentOrElse(
-                    own -> store.databaseRules(change.id(), own), () -> store.removeDatabaseRules(change.id()));
+            rules.ifPresentOrElse(own -> store.databaseRules(change.id(), own), () -> overrides.remove(change.id()));
             managed(change.id(), rules);
+            overrides.share(hasSeveralDatabases());
         });
+    }
+
+    private boolean hasSeveralDatabases() {
+        return onlyConfigured.isEmpty() || managed.size() > (managed.containsKey(onlyConfigured.getAsInt()) ? 1 : 0);
     }
 
     /** Records the rules of a managed database; empty once it is removed. */

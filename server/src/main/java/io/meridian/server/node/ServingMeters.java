@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.doctor.ShareCheck;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
@@ -11,12 +12,14 @@ import io.meridian.router.stats.Counters;
 import io.meridian.server.metrics.HistogramView;
 import io.meridian.server.metrics.KafkaPortMeters;
 import io.meridian.server.metrics.Meters;
+import io.meridian.server.metrics.MetricFamily;
 import io.meridian.server.metrics.TopicMeters;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.common.Histogram;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.sleep.SleepScheduler;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -93,6 +96,18 @@ final class ServingMeters {
             }
         });
         meters.families("meridian.database", new DatabaseMeters(serving)::collect);
+        meters.families("meridian.memory.share", () -> List.of(sharesOf(serving)));
+    }
+
+    private static MetricFamily sharesOf(Serving serving) {
+        Map<Map<String, String>, Long> values = new HashMap<>();
+        ShareCheck.sizes(serving.store(), serving.router().catalog())
+                .forEach((name, bytes) -> values.put(Map.of("database", name), bytes));
+        return new MetricFamily(
+                "meridian.memory.share.reached.bytes",
+                "The memory of the largest databases that have reached their share of this node, and get OOM.",
+                MetricFamily.Type.GAUGE,
+                values);
     }
 
     private void measureStore(Serving serving) {

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.ManagementClient.Answer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One database, whose plan promises more than the node has, is filled beside a small one. */
+final class FullNodeIT {
+    @Test
+    void aSmallDatabaseKeepsRoomAndOperatorsLearnTheCause(@TempDir Path folder) throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("us"), 1, 0, "")
+                .with(ManagementClient.SETTINGS)
+                .with("limits: {maxmemory: 16MiB}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            ManagementClient root = ManagementClient.of(cluster, "us-1", "root");
+            // A database that may sleep would make room by itself.
+            String awake = ",'owner':'alice','limits':{'sleep_after_millis':0}";
+            JsonNode big = root.create("big", awake);
+            JsonNode small = root.create("small", awake);
+            String name = big.get("name").asText();
+            int keys = 0;
+            for (int bytes : List.of(200_000, 10_000, 100)) {
+                while (run(big, "'SETRANGE','k" + keys++ + "','" + bytes + "','x'")
+                                .status()
+                        == 200) {
+                    assertThat(keys).isLessThan(10_000);
+                }
+            }
+            assertThat(run(big, "'SETRANGE','more','100000','x'").body()).contains("OOM");
+
+            for (int i = 0; i < 5; i++) {
+                run(small, "'SETRANGE','k" + i + "','100000','x'").ok();
+            }
+            run(small, "'TOPIC.ADD','clicks','value'").ok();
+            publish(small).ok();
+            assertThat(publish(big).status()).isEqualTo(429);
+            assertThat(run(big, "'TOPIC.ADD','clicks','value'").body()).contains("OOM");
+
+            Await.until(
+                    "the status names it",
+                    () -> root.get("/v2/cluster/status").body().contains("OOM: " + name));
+            assertThat(root.get("/v2/cluster/doctor").body()).contains("memory-share", "OOM: " + name);
+            assertThat(new ManagementClient(cluster.adminUrl("us-1"), Map.of())
+                            .get("/metrics")
+                            .body())
+                    .containsPattern("meridian_memory_share_reached_bytes.*" + name);
+
+            run(big, "'FLUSHALL'").ok();
+            Await.until(
+                    "the problem is gone",
+                    () -> !root.get("/v2/cluster/status").body().contains("OOM"));
+            run(big, "'SETRANGE','more','100000','x'").ok();
+        }
+    }
+
+    private static Answer run(JsonNode database, String words) {
+        return ManagementClient.rest(database, "rest_token", "[" + words + "]");
+    }
+
+    /** The delay keeps the message in the queue. */
+    private static Answer publish(JsonNode database) {
+        return new ManagementClient(database.get("rest_url").asText(), Map.of())
+                .with("Authorization", "Bearer " + database.get("rest_token").asText())
+                .with("Upstash-Delay", "1d")
+                .post("/v2/publish/https://receiver.invalid/", "{}");
+    }
+}
