@@ -236,7 +236,7 @@ final class AccountApiIT {
     }
 
     @Test
-    void guessingBlocksOnlyTheGuessersNetworkAndNoGeneratedKey() {
+    void guessingSlowsDownOnlyWrongKeysFromTheGuessersNetwork() {
         ManagementClient generated = teamKey(alice, newTeam()).at(alice.url());
         ManagementClient guesser = alice.with("X-Forwarded-For", "2001:db8:0:ffff::1");
         new ManagementClient(alice.url(), Map.of()).get("/v2/teams").fails(401, "credentials are required");
@@ -254,14 +254,20 @@ final class AccountApiIT {
 
         assertThat(guesses.get()).isGreaterThan(FailedLogins.BURST);
         // One more guess is allowed every few seconds, which a slow machine may take between two requests.
-        Await.until("the right key is refused too", () -> {
-            guesser.as("alice", "guess").get("/v2/teams");
-            return alice.with("X-Forwarded-For", "2001:db8:0:ffff::2")
-                            .get("/v2/teams")
-                            .status()
-                    == 429;
+        Await.until("a guess from the same network waits for its refusal", () -> {
+            long start = System.nanoTime();
+            int status = alice.with("X-Forwarded-For", "2001:db8:0:ffff::2")
+                    .as("alice", "guess")
+                    .get("/v2/teams")
+                    .status();
+            return status == 429 && System.nanoTime() - start >= 1_000_000_000L;
         });
+        guesser.get("/v2/teams").ok();
+        guesser.as("root", "root-key").get("/v2/cluster/status").ok();
         generated.with("X-Forwarded-For", "2001:db8:0:ffff::1").get("/v2/teams").ok();
-        alice.with("X-Forwarded-For", "2001:db8:0:fffe::1").get("/v2/teams").ok();
+        alice.with("X-Forwarded-For", "2001:db8:0:fffe::1")
+                .as("alice", "guess")
+                .get("/v2/teams")
+                .fails(401, "wrong");
     }
 }

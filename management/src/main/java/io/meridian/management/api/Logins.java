@@ -20,16 +20,21 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Authenticates requests, limits wrong guesses per client address, and audits them. Thread-safe. */
+/** Authenticates requests, slows down wrong guesses per client address, and audits them. Thread-safe. */
 public final class Logins {
     private static final String AUTHORIZATION = "Authorization";
     private static final String WHAT = "management API";
 
     /** Anyone can make a node look for an unknown key, so such requests get few threads of their own. */
     private static final int LOOKUPS_MAX = 64;
+
+    /** The limit on connections per address bounds the waiting answers. */
+    private static final Executor DELAYED =
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Thread::startVirtualThread);
 
     private final Principals principals;
     private final TokenPrincipals tokens;
@@ -42,8 +47,13 @@ public final class Logins {
      * A request that may send its body.
      *
      * @param known empty if its key or token may be too new for this node
+     * @param refusal the answer, after a delay, to a wrong key from an address that has sent too many
      */
-    record Attempt(Credential credential, Optional<Principal> known) {}
+    record Attempt(Credential credential, Optional<Principal> known, Optional<HttpException> refusal) {
+        Attempt(Credential credential, Optional<Principal> known) {
+            this(credential, known, Optional.empty());
+        }
+    }
 
     public Logins(Principals principals, TokenPrincipals tokens, RecordStore store, Audit audit) {
         this.principals = principals;
@@ -61,18 +71,18 @@ public final class Logins {
         Optional<Credential> credential = Credential.parse(header);
         long waitNanos = failures.waitNanos(head.peer().remote());
         if (waitNanos > 0) {
-            // A configured key must fail even if it is right, or the answer would confirm a guess. A generated one
-            // cannot be guessed, so it keeps working for those who share an address with someone who is guessing.
-            Optional<Principal> generated = credential
-                    .flatMap(principals::findGenerated)
-                    .or(() -> credential.filter(Credential::isDatabaseToken).flatMap(_ -> findKnownToken(head)));
-            if (generated.isPresent()) {
-                return new Attempt(credential.orElseThrow(), generated);
+            // Others may share the address with someone who is guessing, so a right key is never refused.
+            Optional<Principal> right = credential.flatMap(principals::find).or(() -> findKnownToken(head));
+            if (right.isPresent()) {
+                return new Attempt(credential.orElseThrow(), right);
             }
             audit.record(denial(head, credential).ended(AuditEvent.Result.DENIED, "too many failed logins"));
             long seconds = Math.ceilDiv(waitNanos, TimeUnit.SECONDS.toNanos(1));
-            throw ApiErrors.tooManyRequests(
-                    "too many failed logins from this address: try again in " + seconds + " s", seconds);
+            HttpException refusal = ApiErrors.tooManyRequests(
+                    "too many failed logins from this address, and this key is wrong too: try again in " + seconds
+                            + " s",
+                    seconds);
+            return new Attempt(credential.orElseThrow(() -> refusal), Optional.empty(), Optional.of(refusal));
         }
         Optional<Principal> known = credential.flatMap(principals::find);
         if (known.isPresent() || credential.filter(Credential::isGenerated).isPresent()) {
@@ -128,6 +138,13 @@ public final class Logins {
     CompletableFuture<Principal> resolve(Attempt attempt, Request request) {
         if (attempt.known().isPresent()) {
             return CompletableFuture.completedFuture(attempt.known().get());
+        }
+        if (attempt.refusal().isPresent()) {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        throw attempt.refusal().get();
+                    },
+                    DELAYED);
         }
         if (!lookups.tryAcquire()) {
             throw ApiErrors.unavailable("this node is looking up too many unknown keys");

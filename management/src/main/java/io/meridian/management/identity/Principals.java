@@ -33,8 +33,7 @@ public final class Principals {
         return findGenerated(credential).or(() -> findAccount(credential)).or(() -> findOperator(credential));
     }
 
-    /** Finds the caller only if its key was created at run time, and so cannot be guessed. */
-    public Optional<Principal> findGenerated(Credential credential) {
+    private Optional<Principal> findGenerated(Credential credential) {
         return keys.find(credential.secret())
                 .flatMap(key -> accounts.find(key.getAccount())
                         .filter(account -> isNamed(account, credential))
