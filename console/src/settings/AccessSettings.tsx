@@ -71,7 +71,7 @@ function SignatureCard(): ReactNode {
 function ReadOnlyTopicsCard(): ReactNode {
   const granted = useDatabase().read_only_topics;
   const form = useSettingsForm(
-    ({ read_only_topics }) => ({ read_only_topics }),
+    ({ read_only_topics = "ordinary" }) => ({ read_only_topics }),
     (changed) => changed,
   );
   const topics = form.values.read_only_topics;
