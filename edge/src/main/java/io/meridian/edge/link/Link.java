@@ -55,7 +55,7 @@ public final class Link {
 
         void progressed(LinkProgress linkProgress);
 
-        /** At this time a standby's origin accepted the credential, or none could check it. The link stays interrupted. */
+        /** At this time a standby's origin accepted the credential, or none could check it. Reads cannot be sent. */
         void renewed(long atMillis);
 
         /** There is no connection, and reads in flight will not be answered. The link keeps trying. */

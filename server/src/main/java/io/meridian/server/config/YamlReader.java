@@ -31,8 +31,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 /**
  * Reads a YAML configuration against the {@link Schema}, and collects all its problems.
  *
- * <p>Only mappings, scalars and lists of scalars are accepted. Scalars are taken literally: YAML's implicit typing of {@code 0123} or
- * {@code no} does not apply.
+ * <p>Only mappings, scalars and lists of scalars are accepted. Scalars are taken literally: YAML's implicit typing
+ * of {@code 0123} or {@code no} does not apply.
  */
 final class YamlReader {
     private static final int NESTING_MAX = 12;
