@@ -3,6 +3,7 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.queue.dispatch.DispatchStats;
 import io.meridian.server.node.StartException;
@@ -191,6 +192,37 @@ class DispatchFailoverIT {
                             .mapToLong(node -> statsOf(cluster, node).expiredLeases())
                             .sum())
                     .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void fifoQueueKeepsItsShortLeaseAndContinuesSoonAfterACrash() throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
+                Backlog backlog = backlogIn(cluster)) {
+            QueueClient client = QueueClient.of(cluster, FIRST, backlog.tenant());
+            Await.until("the queue is served", () -> client.get("/v2/keys").status() == 200);
+            Await.until(
+                    "the groups are at level 4",
+                    () -> cluster.node(FIRST).store().replicas().stream()
+                            .allMatch(replica -> replica.featureLevel() >= FeatureLevels.LEVEL_4));
+            client.post("/v2/enqueue/fifo/" + backlog.receiver().url("/"), "0").ok();
+            backlog.receiver().await(1);
+            String sender = cluster.plan().nodes().stream()
+                    .filter(node -> statsOf(cluster, node).inFlight() == 1)
+                    .findFirst()
+                    .orElseThrow();
+            long before = statsOf(cluster, sender).syncs();
+            Await.until(
+                    "the renewals outlast a lease",
+                    () -> statsOf(cluster, sender).syncs() > before + 6);
+            assertThat(backlog.receiver().requests()).hasSize(1);
+
+            cluster.kill(sender);
+            backlog.awaitLeader();
+            long electedNanos = System.nanoTime();
+
+            backlog.receiver().await(2);
+            assertThat(Duration.ofNanos(System.nanoTime() - electedNanos)).isLessThan(Duration.ofSeconds(8));
         }
     }
 

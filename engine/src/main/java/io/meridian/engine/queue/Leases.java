@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Hands messages to a dispatcher, and takes them back if it stops renewing its lease. */
+/**
+ * Hands messages to a dispatcher, and takes them back if it stops renewing its lease. From level 4 it holds those of
+ * FIFO queues under a second, shorter lease, which has a holder id of its own.
+ */
 final class Leases {
     /**
      * After this many lease expiries in a row, the next one makes the message a dead letter: it may be what crashes the
@@ -33,6 +36,9 @@ final class Leases {
     /** How many claims of an expired lease one operation takes back. */
     private static final int EXPIRIES_MAX = 500;
 
+    /** Holder ids are random, so the one that differs in this bit belongs to no other dispatcher. */
+    private static final long FIFO_HOLDER_BIT = 1L << 62;
+
     private static final long POSTPONED_MILLIS = 1_000;
 
     /** How many lanes one operation passes over because their next bodies do not fit. */
@@ -41,6 +47,9 @@ final class Leases {
     private final QueueState queue;
     private final Tables tables;
     private final long holder;
+
+    /** The holder itself before level 4. */
+    private final long fifoHolder;
 
     /** @param sequence that of the holder's latest {@link Sync} */
     record Lease(long sequence, long untilMillis) {}
@@ -52,29 +61,43 @@ final class Leases {
         this.queue = queue;
         this.tables = queue.tables();
         this.holder = holder;
+        this.fifoHolder = queue.isAtLevel4() ? holder ^ FIFO_HOLDER_BIT : holder;
+    }
+
+    boolean isOwn(long id) {
+        return id == holder || id == fifoHolder;
     }
 
     boolean hasSeen(long sequence) {
-        return find().filter(lease -> lease.sequence >= sequence).isPresent();
+        return Stream.of(holder, fifoHolder)
+                .flatMap(id -> find(id).stream())
+                .anyMatch(lease -> lease.sequence >= sequence);
     }
 
-    private Optional<Lease> find() {
-        return tables.find(QueueTables.LEASES, Key.of(holder));
+    private Optional<Lease> find(long id) {
+        return tables.find(QueueTables.LEASES, Key.of(id));
     }
 
-    /** Extends the lease, or removes it if it covers no claim. */
+    /** Extends each lease, or removes it if it covers no claim. */
     void renew(long sequence) {
-        boolean isNeeded = tables.first(QueueTables.CLAIMS, Key.of(holder)).isPresent();
-        long untilMillis = isNeeded ? queue.nowMillis() + Sync.LEASE_MILLIS : 0;
+        renew(holder, sequence, Sync.LEASE_MILLIS);
+        if (fifoHolder != holder) {
+            renew(fifoHolder, sequence, Sync.FIFO_LEASE_MILLIS);
+        }
+    }
+
+    private void renew(long id, long sequence, long millis) {
+        boolean isNeeded = tables.first(QueueTables.CLAIMS, Key.of(id)).isPresent();
+        long untilMillis = isNeeded ? queue.nowMillis() + millis : 0;
         queue.alarms()
                 .move(
-                        Alarm.of(Alarm.Kind.LEASE, holder),
-                        find().map(Lease::untilMillis).orElse(0L),
+                        Alarm.of(Alarm.Kind.LEASE, id),
+                        find(id).map(Lease::untilMillis).orElse(0L),
                         untilMillis);
         if (isNeeded) {
-            tables.put(QueueTables.LEASES, Key.of(holder), new Lease(sequence, untilMillis));
+            tables.put(QueueTables.LEASES, Key.of(id), new Lease(sequence, untilMillis));
         } else {
-            tables.remove(QueueTables.LEASES, Key.of(holder));
+            tables.remove(QueueTables.LEASES, Key.of(id));
         }
     }
 
@@ -152,9 +175,10 @@ final class Leases {
     private Claim start(StoredMessage stored) {
         queue.lanes().start(stored);
         Claim claim = new Claim(stored.message().number(), queue.nonceOf(queue.nextNumber()));
-        tables.put(QueueTables.CLAIMS, Key.of(holder).then(claim.message()), claim);
+        long id = stored.spec().queue().isEmpty() ? holder : fifoHolder;
+        tables.put(QueueTables.CLAIMS, Key.of(id).then(claim.message()), claim);
         queue.totals().count(new DailyCounts(0, 1, 0, 0, 0, 0));
-        StoredMessage active = stored.with(stored.progress().active(claim.token(), holder));
+        StoredMessage active = stored.with(stored.progress().active(claim.token(), id));
         queue.messages().save(queue.messages().logged(active, Event.State.ACTIVE));
         return claim;
     }
@@ -166,7 +190,8 @@ final class Leases {
      */
     List<Claim> reconcile(List<Claim> held) {
         Set<Claim> known = new HashSet<>(held);
-        claims().filter(claim -> !known.contains(claim))
+        Stream.concat(claims(holder), fifoHolder == holder ? Stream.empty() : claims(fifoHolder))
+                .filter(claim -> !known.contains(claim))
                 .forEach(claim -> new Settlement(queue).settle(Attempt.returned(claim, 0)));
         return held.stream()
                 .filter(claim -> queue.messages()
@@ -187,13 +212,13 @@ final class Leases {
             extend(graceMillis);
             return false;
         }
-        for (Claim claim : claims().limit(EXPIRIES_MAX).toList()) {
+        for (Claim claim : claims(holder).limit(EXPIRIES_MAX).toList()) {
             if (!interrupt(claim)) {
                 // The message has failed, and its callbacks have copied its body, which may be huge. Stop for now.
                 break;
             }
         }
-        if (claims().findAny().isEmpty()) {
+        if (claims(holder).findAny().isEmpty()) {
             tables.remove(QueueTables.LEASES, Key.of(holder));
             return true;
         }
@@ -203,7 +228,7 @@ final class Leases {
 
     /** Shortens a lease that was renewed while the clock was ahead. */
     void correct() {
-        long untilMillis = find().orElseThrow().untilMillis;
+        long untilMillis = find(holder).orElseThrow().untilMillis;
         if (untilMillis > queue.nowMillis() + Sync.LEASE_MILLIS) {
             queue.alarms().move(Alarm.of(Alarm.Kind.LEASE, holder), untilMillis, 0);
             extend(Sync.LEASE_MILLIS);
@@ -211,7 +236,7 @@ final class Leases {
     }
 
     private void extend(long millis) {
-        Lease longer = new Lease(find().orElseThrow().sequence, queue.nowMillis() + millis);
+        Lease longer = new Lease(find(holder).orElseThrow().sequence, queue.nowMillis() + millis);
         tables.put(QueueTables.LEASES, Key.of(holder), longer);
         queue.alarms().move(Alarm.of(Alarm.Kind.LEASE, holder), 0, longer.untilMillis);
     }
@@ -231,7 +256,7 @@ final class Leases {
         return isReturned;
     }
 
-    private Stream<Claim> claims() {
-        return tables.rows(QueueTables.CLAIMS, Key.of(holder)).map(Tables.Row::value);
+    private Stream<Claim> claims(long id) {
+        return tables.rows(QueueTables.CLAIMS, Key.of(id)).map(Tables.Row::value);
     }
 }

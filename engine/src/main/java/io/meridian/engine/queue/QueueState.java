@@ -4,6 +4,7 @@ package io.meridian.engine.queue;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.DueTick;
@@ -104,6 +105,11 @@ public final class QueueState {
 
     public long nowMillis() {
         return nowMillis;
+    }
+
+    /** Whether the group applies the rules of feature level 4. */
+    public boolean isAtLevel4() {
+        return keys.featureLevel() >= FeatureLevels.LEVEL_4;
     }
 
     public Tables tables() {

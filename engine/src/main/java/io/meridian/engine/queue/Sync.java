@@ -36,6 +36,9 @@ public record Sync(
     /** How long a holder's claims last after its latest operation. */
     public static final long LEASE_MILLIS = 15_000;
 
+    /** The same for messages of FIFO queues from level 4. It is shorter, because each holds up its whole queue. */
+    public static final long FIFO_LEASE_MILLIS = 5_000;
+
     private static final int ALARMS_MAX = 1_000;
     private static final int TICKS_MAX = 100;
 
@@ -69,7 +72,7 @@ public record Sync(
             return new Result(List.of(), List.of(), List.of(), 0, 0);
         }
         List<Claim> revoked = held.map(leases::reconcile).orElse(List.of());
-        int expiredLeases = handlesAlarms ? handleAlarms(queue) : 0;
+        int expiredLeases = handlesAlarms ? handleAlarms(queue, leases) : 0;
         queue.retention().trim();
         Leases.Claimed claimed = leases.claim(claimsMax, bytesMax);
         leases.renew(sequence);
@@ -77,7 +80,7 @@ public record Sync(
     }
 
     /** Returns how many leases have expired. */
-    private int handleAlarms(QueueState queue) {
+    private int handleAlarms(QueueState queue, Leases own) {
         int expiredLeases = 0;
         for (int i = 0; i < ALARMS_MAX && queue.dueTicks().size() < TICKS_MAX; i++) {
             Alarm alarm = queue.alarms().takeDue(queue.nowMillis()).orElse(null);
@@ -88,7 +91,7 @@ public record Sync(
                 case MESSAGE -> queue.messages().schedule(queue.messages().get(alarm.number()));
                 case LEASE -> {
                     // This holder is evidently alive, and renews its lease afterwards.
-                    if (alarm.number() != holder && new Leases(queue, alarm.number()).expire(graceMillis)) {
+                    if (!own.isOwn(alarm.number()) && new Leases(queue, alarm.number()).expire(graceMillis)) {
                         expiredLeases++;
                     }
                 }

@@ -7,6 +7,7 @@ import static io.meridian.engine.family.queue.TestQueue.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.ordered.Key;
@@ -20,6 +21,7 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress.Stage;
 import io.meridian.engine.queue.model.Receipt;
 import io.meridian.engine.queue.model.Target;
+import io.meridian.engine.testing.RedisCli;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -180,5 +182,21 @@ class SyncTest {
         var _ = queue.sync(HOLDER, 0, Attempt.returned(claim, 0));
 
         assertThat(queue.stageOf(receipt)).isEqualTo(Stage.CANCELED);
+    }
+
+    @Test
+    void fifoMessagesOfASilentHolderAreTakenBackFirstFromLevel4() {
+        for (int level : List.of(FeatureLevels.LEVEL_3, FeatureLevels.LEVEL_4)) {
+            TestQueue own = new TestQueue(RedisCli.atLevel(level));
+            own.publish(TestQueue.spec("plain"));
+            own.publish(TestQueue.spec("ordered").withQueue("fifo"));
+            assertThat(own.sync(TestQueue.HOLDER + 1, 10).claims()).hasSize(2);
+
+            own.redis.pass(4_999);
+            assertThat(own.claim()).isEmpty();
+            own.redis.pass(1);
+            assertThat(TestQueue.bodies(own.claim()))
+                    .isEqualTo(level == FeatureLevels.LEVEL_4 ? List.of("ordered") : List.of());
+        }
     }
 }

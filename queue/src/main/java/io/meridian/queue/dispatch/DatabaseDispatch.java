@@ -119,6 +119,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
             node.stats.abandonedLeases.incrementAndGet();
             requests.abortAll();
         }
+        if (lease.isFifoEnding()) {
+            requests.abortFifo();
+        }
         requests.failSlowBodiesIfInTheWay();
         advance();
     }
@@ -152,7 +155,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     }
 
     private boolean isRenewalDue() {
-        return lease.isInDoubt() || (!requests.isEmpty() && lease.mustReconcile());
+        return lease.isInDoubt()
+                || (!requests.isEmpty() && lease.mustReconcile())
+                || (lease.mustRenewFifo() && requests.hasRunningFifo());
     }
 
     private boolean mustReport() {
@@ -378,6 +383,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
                 Delivery delivery = next.delivery();
                 if (isStale(delivery, ageMillis)) {
                     hadStaleClaims = true;
+                    requests.addUnsent(Attempt.returned(delivery.claim(), 0));
+                } else if (lease.isFifoEnding()
+                        && !delivery.message().spec().queue().isEmpty()) {
                     requests.addUnsent(Attempt.returned(delivery.claim(), 0));
                 } else {
                     node.stats.lateness().add(TimeUnit.MILLISECONDS.toNanos(next.lateMillis()));

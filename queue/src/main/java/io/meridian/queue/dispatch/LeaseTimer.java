@@ -11,6 +11,9 @@ final class LeaseTimer {
     /** Leaves time to notice the end and to abort the requests, before another dispatcher may send them again. */
     private static final long USABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Sync.LEASE_MILLIS - 1_000);
 
+    private static final long FIFO_RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FIFO_USABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Sync.FIFO_LEASE_MILLIS - 500);
+
     private long renewedNanos = System.nanoTime();
 
     /**
@@ -48,6 +51,15 @@ final class LeaseTimer {
 
     boolean isEnding() {
         return System.nanoTime() - renewedNanos >= USABLE_NANOS;
+    }
+
+    boolean mustRenewFifo() {
+        return System.nanoTime() - renewedNanos >= FIFO_RENEWAL_NANOS;
+    }
+
+    /** Whether the shorter lease on the messages of FIFO queues is about to end. */
+    boolean isFifoEnding() {
+        return System.nanoTime() - renewedNanos >= FIFO_USABLE_NANOS;
     }
 
     /** Returns true once after each renewal, when the lease is about to end. */

@@ -41,6 +41,7 @@ final class Requests {
         /** How much of the body a callback's message may copy. */
         final long copiedBytes;
 
+        final boolean isFifo;
         final long startNanos = System.nanoTime();
 
         /** The body's bytes in the database's share, until the body has been written. */
@@ -48,6 +49,7 @@ final class Requests {
 
         Running(Delivery delivery, PendingAttempt pending) {
             this.pending = pending;
+            this.isFifo = !delivery.message().spec().queue().isEmpty();
             this.copiedBytes = delivery.message().spec().hasFollowUp() ? delivery.bodyBytes() : 0;
             this.chargedBytes = delivery.chargedBytes();
         }
@@ -119,6 +121,10 @@ final class Requests {
 
     boolean hasRunning() {
         return !running.isEmpty();
+    }
+
+    boolean hasRunningFifo() {
+        return running.values().stream().anyMatch(request -> request.isFifo);
     }
 
     boolean isEmpty() {
@@ -194,6 +200,10 @@ final class Requests {
                         "the receiver read the request too slowly while the node was short of memory");
             }
         }
+    }
+
+    void abortFifo() {
+        running.values().stream().filter(request -> request.isFifo).forEach(request -> request.pending.abort());
     }
 
     void abortAll() {

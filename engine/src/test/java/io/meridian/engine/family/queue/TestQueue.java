@@ -25,9 +25,17 @@ import java.util.Optional;
 public final class TestQueue {
     public static final long HOLDER = 7;
 
-    public final RedisCli redis = new RedisCli();
+    public final RedisCli redis;
     public QueueLimits limits = QueueLimits.INITIAL;
     private long sequence;
+
+    public TestQueue() {
+        this(new RedisCli());
+    }
+
+    public TestQueue(RedisCli redis) {
+        this.redis = redis;
+    }
 
     /** Runs an operation through the log's encoding; throws CommandException for an error. */
     public <R> R run(QueueOperation<R> operation) {
