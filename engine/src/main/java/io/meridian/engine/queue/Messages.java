@@ -11,6 +11,7 @@ import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Progress.Stage;
+import io.meridian.engine.queue.model.WorkflowLink;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -74,6 +75,14 @@ public final class Messages {
             queue.fifoQueues().append(message);
         }
         return message;
+    }
+
+    /** Gives an unfinished message of a workflow to another run. */
+    public void relink(Message message, WorkflowLink link) {
+        tables.put(
+                QueueTables.MESSAGES,
+                Key.of(message.number()),
+                message.withSpec(message.spec().withWorkflow(link)));
     }
 
     void save(StoredMessage stored) {

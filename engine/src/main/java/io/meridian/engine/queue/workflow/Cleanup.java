@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * Does the work that follows the end of runs, a bounded part at each alarm.
  *
  * <p>An ended run is <em>closed</em>: its waiting messages and its waiters are removed, and its invoker gets the
- * result. Once it has no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is
+ * result. A resumable run keeps its waiters, and is closed again when it leaves the dead-letter queue. Once it has no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is
  * <em>purged</em> when the log is too old or too large, and its history is purged with the last run that uses it.
  */
 final class Cleanup {
@@ -111,8 +111,15 @@ final class Cleanup {
                 : millis;
     }
 
+    /** Has an ended run closed at the next alarm. */
+    static void close(QueueState queue, long run) {
+        closeAt(queue, 0, new Closing(run, 0));
+        queue.tables().put(WorkflowTables.CLOSING_RUNS, Key.of(run), run);
+        count(queue.tables(), 0);
+    }
+
     /** Schedules the closing of an ended run; a time of 0 means at once. */
-    static void closeAt(QueueState queue, long millis, Closing closing) {
+    private static void closeAt(QueueState queue, long millis, Closing closing) {
         queue.tables().put(WorkflowTables.CLOSING, Key.of(millis).then(queue.nextNumber()), closing);
     }
 
@@ -150,12 +157,15 @@ final class Cleanup {
     private void close(Tables.Row<Closing> closing) {
         Run run = runs.get(closing.value().run);
         Key key = Key.of(run.number());
-        long lastMessage = cancelMessages(key, closing.value().lastMessage);
+        boolean isResumable = runs.isResumable(run);
+        long lastMessage = cancelMessages(key, closing.value().lastMessage, isResumable);
         Waits waits = new Waits(queue);
-        withinBudget(WorkflowTables.RUN_WAITERS, key).forEach(row -> {
-            waits.remove(row.value());
-            budget -= CHANGE_ROWS;
-        });
+        withinBudget(WorkflowTables.RUN_WAITERS, key)
+                .takeWhile(_ -> !isResumable)
+                .forEach(row -> {
+                    waits.remove(row.value());
+                    budget -= CHANGE_ROWS;
+                });
         if (budget <= 0) {
             tables.put(WorkflowTables.CLOSING, closing.key(), new Closing(run.number(), lastMessage));
             return;
@@ -177,9 +187,10 @@ final class Cleanup {
 
     /**
      * Cancels the run's waiting messages and its calls. A request to the workflow that is in flight may finish: it has
-     * often ended the run itself, and aborting the request would not stop the function.
+     * often ended the run itself, and aborting the request would not stop the function. So may the call of a
+     * resumable run, which keeps the response.
      */
-    private long cancelMessages(Key run, long after) {
+    private long cancelMessages(Key run, long after, boolean isResumable) {
         long last = after;
         Iterator<Tables.Row<Long>> rows = tables.ascending(WorkflowTables.MESSAGES, run.then(after + 1), run.end())
                 .iterator();
@@ -187,7 +198,7 @@ final class Cleanup {
             last = rows.next().value();
             StoredMessage stored = queue.messages().find(last).orElseThrow();
             if (stored.progress().stage() != Progress.Stage.ACTIVE
-                    || stored.spec().workflow().orElseThrow().role() == WorkflowLink.Role.CALL) {
+                    || (!isResumable && stored.spec().workflow().orElseThrow().role() == WorkflowLink.Role.CALL)) {
                 var _ = queue.messages().cancel(stored);
             }
             budget -= CHANGE_ROWS;
@@ -198,6 +209,11 @@ final class Cleanup {
     /** Takes a run out of the dead-letter queue. It stays in the log. */
     void removeDead(Failure failure) {
         new Failures(queue).removeDead(failure);
+        Key key = Key.of(failure.run());
+        if (tables.first(WorkflowTables.RUN_WAITERS, key).isPresent()
+                && tables.find(WorkflowTables.CLOSING_RUNS, key).isEmpty()) {
+            close(queue, failure.run());
+        }
         retireIfUnused(runs.get(failure.run()));
         budget -= CHANGE_ROWS;
     }
@@ -232,6 +248,10 @@ final class Cleanup {
         return end.listBytes()
                 + 2 * Retention.ROW_BYTES * end.index()
                 + history.stepBytes()
+                + tables.rows(WorkflowTables.KEPT_RESPONSES, Key.of(run.history()))
+                        .mapToLong(row -> Retention.ROW_BYTES
+                                + row.value().report().body().length())
+                        .sum()
                 + new Waits(queue)
                         .keptOf(run).stream()
                                 .mapToLong(data -> Retention.ROW_BYTES + data.length())
@@ -271,6 +291,8 @@ final class Cleanup {
         });
         withinBudget(WorkflowTables.ENTRIES, key).forEach(row -> remove(WorkflowTables.ENTRIES, row.key()));
         withinBudget(WorkflowTables.KEPT_EVENTS, key).forEach(row -> remove(WorkflowTables.KEPT_EVENTS, row.key()));
+        withinBudget(WorkflowTables.KEPT_RESPONSES, key)
+                .forEach(row -> remove(WorkflowTables.KEPT_RESPONSES, row.key()));
         if (budget > 0) {
             remove(WorkflowTables.UNUSED, key);
         }

@@ -7,11 +7,13 @@ import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.DestinationResponse;
+import io.meridian.engine.queue.model.Ids;
 import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.WorkflowLink;
+import io.meridian.engine.queue.workflow.model.Ending;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.FailedAttempt;
 import io.meridian.engine.queue.workflow.model.History;
@@ -63,8 +65,23 @@ final class Entries {
     Entry append(Run run, Step step, boolean isPlan, Bytes body, long dueMillis) {
         Entry.Position position = runs.lastEntry(run).position().after(step, isPlan, body);
         QueueError.requireQuota("maxWorkflowRunSize", position.listBytes(), WorkflowLimits.LIST_BYTES_MAX);
-        Entry entry = deliver(run, new Entry("", queue.nowMillis(), dueMillis, step, isPlan, position, body), 0);
+        Entry unsent = new Entry("", queue.nowMillis(), dueMillis, step, isPlan, position, body);
+        Entry entry = runs.isResumable(run) ? keep(run, unsent) : deliver(run, unsent, 0);
         save(run, step(run, step.id()).withEntry(entry));
+        return entry;
+    }
+
+    /** Stores a failed run's entry without a message. The SDK still expects an id. */
+    private Entry keep(Run run, Entry unsent) {
+        long number = queue.nextNumber();
+        Entry entry = unsent.deliveredBy(Ids.of("msg_", queue.nonceOf(number), number));
+        save(run, entry);
+        Key key = Key.of(run.number());
+        Ending ending = tables.get(WorkflowTables.ENDINGS, key);
+        tables.put(
+                WorkflowTables.ENDINGS,
+                key,
+                new Ending(ending.outcome(), ending.millis(), entry.index() + 1, ending.result()));
         return entry;
     }
 
@@ -88,7 +105,9 @@ final class Entries {
         String error = "the result of step " + step.id() + " makes the run larger than " + WorkflowLimits.LIST_BYTES_MAX
                 + " bytes";
         recordError(run, step.id(), DestinationResponse.ofError(error));
-        new Failures(queue).fail(run, error);
+        if (!runs.isResumable(run)) {
+            new Failures(queue).fail(run, error);
+        }
     }
 
     /** Writes a step as the SDK would, and leaves its object open for the result. */

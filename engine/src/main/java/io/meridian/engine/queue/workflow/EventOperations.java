@@ -79,7 +79,7 @@ public final class EventOperations {
         }
     }
 
-    /** Gives an event to one wait of a run, now or later. The result is empty if the run has ended. */
+    /** Gives an event to one wait of a run, now or later. The result is empty if the run has ended for good. */
     @Replay.As(Replay.REPLAYED)
     public record NotifyRun(String runId, String eventId, Bytes data)
             implements QueueOperation.Write<Optional<Recipient>> {
@@ -87,11 +87,11 @@ public final class EventOperations {
         public Optional<Recipient> run(QueueState queue) {
             Runs runs = new Runs(queue);
             Run run = runs.latest(runId).orElseThrow(() -> RunOperations.notFound(runId));
-            return runs.isLive(run) ? Optional.of(send(queue, run, eventId, data)) : Optional.empty();
+            return runs.findOpenFor(run).map(open -> send(queue, open, eventId, data));
         }
     }
 
-    /** Whether a live run has a webhook. It lets a request without a token be refused before anything is logged. */
+    /** Whether a live or resumable run has a webhook. It lets a request without a token be refused before anything is logged. */
     public record HasWebhook(String runId, String eventId) implements QueueOperation.Read<Boolean> {
         @Override
         public Boolean run(QueueState queue) {
@@ -99,7 +99,7 @@ public final class EventOperations {
         }
     }
 
-    /** Like {@link NotifyRun}, but only for a webhook of a live run; returns whether there is one. */
+    /** Like {@link NotifyRun}, but only for a webhook of such a run; returns whether there is one. */
     @Replay.As(Replay.REPLAYED)
     public record CallWebhook(String runId, String eventId, Bytes request) implements QueueOperation.Write<Boolean> {
         @Override

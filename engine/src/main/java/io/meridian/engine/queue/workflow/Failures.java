@@ -25,11 +25,19 @@ import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Fails runs: puts them into the dead-letter queue, and tells their failure callbacks. */
 final class Failures {
     /** The failure function parses the response, which has a stack trace, so an excerpt would be too short. */
-    private static final int RESPONSE_BYTES_MAX = 64 << 10;
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+
+    private static final int RESPONSE_BYTES_MAX_BEFORE_LEVEL_4 = 64 << 10;
+
+    /** The start of an SDK's error, up to the last whole character of its message. */
+    private static final Pattern ERROR_START = Pattern.compile(
+            "\\{\"error\": ?\"[^\"\\\\]*+\", ?\"message\": ?\"(?:[^\"\\\\]++|\\\\[^u]|\\\\u\\p{XDigit}{4})*+");
 
     private static final String NO_FAILURE_FUNCTION = "Upstash-Workflow-Failure-Callback-Notfound";
     private static final List<Header> MARKS = List.of(
@@ -57,7 +65,8 @@ final class Failures {
     void fail(Run run, Message message, int retried, DestinationResponse last) {
         runs.end(run, Ending.Outcome.FAILED, Bytes.EMPTY);
         Message source = message.withSpec(MessageSpec.of(run.options().target(), Bytes.EMPTY));
-        DestinationResponse whole = last.excerpt(RESPONSE_BYTES_MAX);
+        DestinationResponse whole =
+                last.excerpt(queue.isAtLevel4() ? RESPONSE_BYTES_MAX : RESPONSE_BYTES_MAX_BEFORE_LEVEL_4);
         DestinationResponse response =
                 WorkflowLimits.hasRoomFor(queue, whole.body().length()) ? whole : last.excerpt();
         Failure failure =
@@ -109,15 +118,10 @@ final class Failures {
 
     private static Bytes callbackBodyOf(Run run, Failure failure, Bytes payload) {
         DestinationResponse response = failure.response();
-        if (!response.error().isEmpty()) {
-            // The SDK expects the form in which it reports its own errors.
-            Bytes json = new JsonWriter()
-                    .open('{')
-                    .field("error", "Error")
-                    .field("message", response.error())
-                    .close('}')
-                    .toBytes();
-            response = new DestinationResponse(response.status(), response.headers(), json, json.toString());
+        if (!response.error().isEmpty() || response.isBodyCut()) {
+            Bytes json = errorOf(response);
+            response = new DestinationResponse(
+                    response.status(), response.headers(), json, json.toString(), response.isBodyCut());
         }
         Progress progress = Progress.initial(0).withAttempts(0, failure.retried(), 0);
         return CallbackMessages.beginBody(new StoredMessage(failure.source(), progress), response, payload)
@@ -127,6 +131,20 @@ final class Failures {
                 .field("workflowCreatedAt", run.createdMillis())
                 .close('}')
                 .toBytes();
+    }
+
+    /** The server's own error, or what is left of a response, as the JSON in which the SDK reports its errors. */
+    private static Bytes errorOf(DestinationResponse response) {
+        String message = response.error().isEmpty() ? response.body().toString() : response.error();
+        Matcher start = ERROR_START.matcher(message);
+        return start.lookingAt()
+                ? Bytes.of(start.group() + "\"}")
+                : new JsonWriter()
+                        .open('{')
+                        .field("error", "Error")
+                        .field("message", message)
+                        .close('}')
+                        .toBytes();
     }
 
     void onCallbackError(Run run, DestinationResponse response) {

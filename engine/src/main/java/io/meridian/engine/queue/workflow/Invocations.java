@@ -23,14 +23,14 @@ final class Invocations {
     }
 
     /**
-     * Does nothing if the parent has ended, or no longer waits for this child.
+     * Does nothing if the parent has ended for good, or no longer waits for this child.
      *
      * @return false if the parent's copy of the result must wait for memory; see {@link MemoryWaits}
      */
     boolean tryReport(Run child, Run.Invoker invoker, Ending ending) {
-        Optional<Run> parent = runs.findLiveOf(invoker.history());
+        Optional<Run> parent = runs.findOpenOf(invoker.history());
         Optional<Task> waiting = parent.flatMap(
-                        live -> entries.step(live, invoker.step()).pendingTaskOf(live))
+                        open -> entries.step(open, invoker.step()).pendingTaskOf(open))
                 .filter(task -> task.child()
                         .filter(its -> its.number() == child.number())
                         .isPresent());
@@ -45,7 +45,9 @@ final class Invocations {
         } else if (WorkflowLimits.hasRoomFor(queue, bytes)) {
             complete(parent, step, ending);
         } else {
-            return !new MemoryWaits(queue).waitOrFail(parent, step.id());
+            return runs.isLive(parent)
+                    && !new MemoryWaits(queue).waitOrFail(parent, step.id())
+                    && !runs.isResumable(parent);
         }
         return true;
     }

@@ -4,17 +4,14 @@ package io.meridian.engine.queue.workflow;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.CallbackMessages;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueExtension;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.StoredMessage;
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Message;
-import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.queue.workflow.model.Ending;
@@ -248,28 +245,13 @@ final class RunMessages {
             if (progress.stage() == Progress.Stage.CANCELED) {
                 runs.end(run, Ending.Outcome.CANCELED, Bytes.EMPTY);
             } else if (link.role() == WorkflowLink.Role.CALL) {
-                reportCall(stored, last);
+                new Calls(queue).report(run, link.entry(), Calls.reportOf(stored, last));
             } else {
                 new Failures(queue).fail(run, message, progress.retried(), last);
             }
         }
-    }
-
-    /** Sends the response to a call to the workflow, whose SDK submits it as the step's result. */
-    private void reportCall(StoredMessage call, DestinationResponse last) {
-        // The SDK ignores a failure with retries left, so a call that has stopped early must report that it has none.
-        MessageSpec exhausted = call.spec()
-                .withTarget(call.spec().target().withRetries(call.progress().retried(), ""));
-        Message source = call.message().withSpec(exhausted);
-        Bytes callbackBody = CallbackMessages.beginBody(new StoredMessage(source, call.progress()), last, Bytes.EMPTY)
-                .close('}')
-                .toBytes();
-        List<Header> headers =
-                Header.merged(call.spec().callback().orElseThrow().target().headers(), JSON);
-        Callback callback = new Callback(run.options().target().withHeaders(headers), 0);
-        MessageSpec spec = CallbackMessages.of(callback, call.spec(), callbackBody)
-                .withFlowControl(run.options().flowControl())
-                .withLabels(run.options().labels());
-        var _ = runs.publish(run, WorkflowLink.Role.CALL_RESULT, link.entry(), spec, queue.nowMillis());
+        if (runs.isResumable(run)) {
+            new Calls(queue).keepResponse(run, stored, last);
+        }
     }
 }

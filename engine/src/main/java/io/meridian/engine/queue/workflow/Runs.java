@@ -11,6 +11,7 @@ import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.queue.workflow.model.Ending;
 import io.meridian.engine.queue.workflow.model.Entry;
+import io.meridian.engine.queue.workflow.model.Failure;
 import io.meridian.engine.queue.workflow.model.History;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.RunView;
@@ -45,11 +46,24 @@ final class Runs {
         return latest(id).filter(this::isLive);
     }
 
-    /** The live run that continues a history. */
-    Optional<Run> findLiveOf(long history) {
+    /** The run that takes a history's results and events: its latest, if that is live or {@link #isResumable}. */
+    Optional<Run> findOpenOf(long history) {
         return tables.find(WorkflowTables.HISTORIES, Key.of(history))
                 .flatMap(found -> find(found.run()))
-                .filter(this::isLive);
+                .filter(run -> isLive(run) || isResumable(run));
+    }
+
+    /** The run that takes what is sent to this one: itself, or the run that has resumed it. */
+    Optional<Run> findOpenFor(Run run) {
+        return queue.isAtLevel4() ? findOpenOf(run.history()) : Optional.of(run).filter(this::isLive);
+    }
+
+    /** Whether a run is a dead letter that keeps results and events for its resumption, as it does from level 4. */
+    boolean isResumable(Run run) {
+        return queue.isAtLevel4()
+                && tables.find(WorkflowTables.FAILURES, Key.of(run.number()))
+                        .filter(Failure::isDeadLetter)
+                        .isPresent();
     }
 
     boolean isLive(Run run) {
@@ -137,8 +151,6 @@ final class Runs {
                 WorkflowTables.ENDINGS,
                 key,
                 new Ending(outcome, queue.nowMillis(), lastEntry(run).index() + 1, result));
-        Cleanup.closeAt(queue, 0, new Cleanup.Closing(run.number(), 0));
-        tables.put(WorkflowTables.CLOSING_RUNS, key, run.number());
-        Cleanup.count(tables, 0);
+        Cleanup.close(queue, run.number());
     }
 }

@@ -185,12 +185,17 @@ final class Starts {
                 false,
                 failed.invoker());
         runs.add(run);
-        for (Entry entry : entriesWithoutResult(run)) {
+        List<Entry> open = entriesWithoutResult(run);
+        if (queue.isAtLevel4()) {
+            new Calls(queue).takeOver(failed, run);
+            new Waits(queue).takeOver(failed, run);
+        }
+        for (Entry entry : open) {
             StepRecord next = entries.step(run, entry.leadsTo());
             Optional<Task> invocation = next.task().filter(this::hasChildToReport);
             if (invocation.isPresent()) {
                 entries.save(run, next.with(invocation.get().takenOverBy(run)));
-            } else {
+            } else if (!queue.isAtLevel4() || !entries.hasSuccessor(run, entry)) {
                 entries.reserveMessage(run, 0);
                 var _ = entries.deliver(run, entry, delayMillis);
             }

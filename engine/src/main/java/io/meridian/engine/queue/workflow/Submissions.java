@@ -37,10 +37,11 @@ final class Submissions {
      * @param child the run to start, for an invocation
      */
     Receipt submit(Submission submission, Optional<Start> child) {
-        Run run = runs.findLive(submission.runId())
+        Run run = runs.latest(submission.runId())
                 .filter(runs::hasBeenSent)
-                .filter(live ->
-                        submission.runCreatedMillis() == 0 || submission.runCreatedMillis() == live.createdMillis())
+                .filter(named ->
+                        submission.runCreatedMillis() == 0 || submission.runCreatedMillis() == named.createdMillis())
+                .flatMap(named -> runs.isLive(named) ? Optional.of(named) : takerOfLate(named, submission))
                 .orElseThrow(() -> QueueError.INVALID.because(
                         "workflow run " + submission.runId() + " has ended or does not exist"));
         StepRecord known = entries.step(run, submission.step().id());
@@ -63,6 +64,15 @@ final class Submissions {
                 };
         WorkflowLimits.requireHeadroom(queue);
         return new Receipt(messageId, run.url(), false);
+    }
+
+    /** A failed run begins nothing, but keeps the results of steps that were running. So does its successor. */
+    private Optional<Run> takerOfLate(Run ended, Submission submission) {
+        return runs.findOpenFor(ended).filter(open -> {
+            StepRecord known = entries.step(open, submission.step().id());
+            boolean isAwaited = known.plan() != 0 || known.pendingTaskOf(open).isPresent();
+            return submission.kind() == Submission.Kind.RESULT && (open.number() == ended.number() || isAwaited);
+        });
     }
 
     /** Present if the step has been submitted before. */

@@ -64,12 +64,14 @@ final class Waits {
     /**
      * Ends a wait with an event's data, or without any for a timeout.
      *
-     * @return the entry with the result; empty if the run has ended
+     * @return the entry with the result; empty if the run has ended. A resumable one takes data, but no timeout
      */
     Optional<Entry> wake(Waiter waiter, Optional<Bytes> data) {
         remove(waiter);
         Run run = runs.get(waiter.run());
-        return runs.isLive(run) ? complete(run, waiter.step(), waiter.awaited().eventId(), data) : Optional.empty();
+        return runs.isLive(run) || (data.isPresent() && runs.isResumable(run))
+                ? complete(run, waiter.step(), waiter.awaited().eventId(), data)
+                : Optional.empty();
     }
 
     /** Older SDKs recognize the result of a wait by its event id. */
@@ -154,6 +156,20 @@ final class Waits {
         }
     }
 
+    /** Lets a failed run's waits go on in the run that resumes it. */
+    void takeOver(Run failed, Run run) {
+        for (Waiter waiter : tables.rows(WorkflowTables.RUN_WAITERS, Key.of(failed.number()))
+                .map(Tables.Row::value)
+                .toList()) {
+            remove(waiter);
+            begin(
+                    run,
+                    waiter.step(),
+                    waiter.awaited().eventId(),
+                    waiter.awaited().deadlineMillis());
+        }
+    }
+
     void remove(Waiter waiter) {
         tables.remove(WorkflowTables.WAITERS, Key.of(waiter.awaited().eventId()).then(waiter.number()));
         tables.remove(WorkflowTables.RUN_WAITERS, runKeyOf(waiter));
@@ -190,7 +206,7 @@ final class Waits {
         tables.put(WorkflowTables.WEBHOOKS, Key.of(eventId).then(run.history()), new Webhook(run.id(), run.history()));
     }
 
-    /** The live run that a webhook's URL leads to. */
+    /** The live or resumable run that a webhook's URL leads to. */
     Optional<Run> runOfWebhook(String runId, String eventId) {
         return tables.descending(
                         WorkflowTables.WEBHOOKS,
@@ -199,7 +215,7 @@ final class Waits {
                 .limit(WEBHOOKS_PER_EVENT_MAX)
                 .filter(row -> row.value().runId.equals(runId))
                 .findFirst()
-                .flatMap(row -> runs.findLiveOf(row.value().history));
+                .flatMap(row -> runs.findOpenOf(row.value().history));
     }
 
     private static Key runKeyOf(Waiter waiter) {

@@ -82,5 +82,8 @@ final class WorkflowTables {
     /** Since when a live run has waited for memory, by run. */
     static final Table<Long> MEMORY_WAITS = Table.of(117, Long.class);
 
+    /** The messages with responses to calls that a failed run has not turned into results, by history and step id. */
+    static final Table<Calls.KeptResponse> KEPT_RESPONSES = Table.of(118, Calls.KeptResponse.class);
+
     private WorkflowTables() {}
 }

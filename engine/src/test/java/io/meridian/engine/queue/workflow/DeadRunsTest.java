@@ -76,7 +76,7 @@ class DeadRunsTest {
     }
 
     @Test
-    void resumeDeliversOnlyThePlansWithoutResultsAndRepeatsTheirWaits() {
+    void resumeDeliversOnlyThePlansWithoutResultsAndContinuesTheirWaits() {
         Delivery first = runs.begin("a");
         runs.plan("a", 1, 3);
         runs.succeed(first);
@@ -90,8 +90,8 @@ class DeadRunsTest {
         String resumed = runs.retry("a", true);
 
         assertThat(runs.drain().stream().map(delivery -> listOf(delivery).getLast()))
-                .containsExactly("plan1", "plan3");
-        assertThat(runs.await(resumed, 1, "event", 60_000).isDuplicate()).isFalse();
+                .containsExactly("plan3");
+        assertThat(runs.await(resumed, 1, "event", 60_000).isDuplicate()).isTrue();
     }
 
     @Test

@@ -342,6 +342,14 @@ class RunQuotasTest {
         runs.succeed(child);
 
         assertFailsAfterAnHour("parent");
+
+        freeMemory();
+        String resumed = runs.retry("parent", true);
+        queue.redis.pass(60_001);
+        Delivery withResult = runs.next();
+        assertThat(TestRuns.listOf(withResult).getLast()).contains(LARGE);
+        runs.finish(resumed, "");
+        runs.succeed(withResult);
         runs.assertExpiresCompletely();
     }
 

@@ -34,7 +34,15 @@ final class TestRuns {
     static final DestinationResponse FROM_SDK =
             new DestinationResponse(200, List.of(new Header(WorkflowHeaders.PROTOCOL, "1")), Bytes.EMPTY, "");
 
-    final TestQueue queue = new TestQueue();
+    final TestQueue queue;
+
+    TestRuns() {
+        this(new TestQueue());
+    }
+
+    TestRuns(TestQueue queue) {
+        this.queue = queue;
+    }
 
     static MessageSpec options(String payload) {
         return MessageSpec.of(Target.of(URL).withRetries(0, ""), Bytes.of(payload));

@@ -113,7 +113,7 @@ class WaitsAndChildrenTest {
         runs.succeed(first);
         queue.respond(runs.next(), 500);
         assertThat(queue.run(new EventOperations.CallWebhook("a", "hook", Bytes.EMPTY)))
-                .isFalse();
+                .isTrue();
 
         String resumed = runs.retry("a", true);
 
