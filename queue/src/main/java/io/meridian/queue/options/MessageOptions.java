@@ -27,6 +27,9 @@ import java.util.Optional;
  * options are ignored. An invalid option causes {@link QueueError#INVALID}.
  */
 public final class MessageOptions {
+    /** This option is stored among the forwarded headers, where the sender finds and removes it. */
+    public static final String FOLLOW_REDIRECTS = "Upstash-Follow-Redirects";
+
     static final String PREFIX = "Upstash-";
 
     private static final String CALLBACK = "Upstash-Callback";
@@ -65,6 +68,11 @@ public final class MessageOptions {
     /** Adds the headers whose names are not given yet. */
     public MessageOptions withDefaults(List<Header> defaults) {
         return defaults.isEmpty() ? this : of(Header.merged(of(defaults).headers, headers));
+    }
+
+    /** Replaces a header. */
+    public MessageOptions with(String name, String value) {
+        return of(Header.merged(headers, List.of(new Header(name, value))));
     }
 
     /** All headers, including those that are not options. */
@@ -116,10 +124,12 @@ public final class MessageOptions {
                 .toList();
     }
 
-    /** A browser adds the cookies of this host, and a proxy may copy the query with its token into a header. */
+    /**
+     * A browser adds the cookies of this host, and a proxy may copy the query with its token into a header. The gateway
+     * has removed an Authorization header that was meant for this server.
+     */
     private static boolean mayPassOn(Header header) {
         return !hasPrefix(header.name(), PREFIX)
-                && !header.name().equalsIgnoreCase("Authorization")
                 && !header.name().equalsIgnoreCase("Cookie")
                 && !header.value().contains(QueueToken.PARAMETER);
     }
@@ -130,7 +140,11 @@ public final class MessageOptions {
                 .filter(header -> hasPrefix(header.name(), forward))
                 .map(header -> new Header(header.name().substring(forward.length()), header.value()))
                 .toList();
-        List<Header> forwarded = Header.merged(base.headers(), given).stream()
+        String follow = prefix + "Follow-Redirects";
+        List<Header> options =
+                find(follow).map(_ -> new Header(FOLLOW_REDIRECTS, Boolean.toString(isTrue(follow)))).stream()
+                        .toList();
+        List<Header> forwarded = Header.merged(Header.merged(base.headers(), given), options).stream()
                 .filter(header -> !ForwardedHeaders.isTransport(header.name()))
                 .toList();
         Optional<String> retryDelay = find(prefix + "Retry-Delay");

@@ -47,6 +47,17 @@ final class Attempts {
         return new Attempt(delivery.claim(), Outcome.RETRYABLE, delayMillis, stored);
     }
 
+    /** Adds an explanation to a response that has failed. */
+    static Attempt withError(Attempt attempt, String error) {
+        DestinationResponse response = attempt.response();
+        return new Attempt(
+                attempt.claim(),
+                attempt.outcome(),
+                attempt.retryDelayMillis(),
+                new DestinationResponse(
+                        response.status(), response.headers(), response.body(), error, response.isBodyCut()));
+    }
+
     /** An attempt that got no response. */
     static Attempt failed(Delivery delivery, String error) {
         return new Attempt(

@@ -42,9 +42,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     interface Listener {
         void received(HttpObject part);
 
-        /** Everything that has arrived so far has been passed on. */
-        void awaitsMore();
-
         void closed(@Nullable Throwable cause);
     }
 
@@ -197,13 +194,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        if (listener != null) {
-            listener.awaitsMore();
-        }
-    }
-
-    @Override
     public void channelInactive(ChannelHandlerContext context) {
         ended(null);
     }
@@ -221,9 +211,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Accepts what lenient clients do. Strict parsing protects a proxy's next hop, and there is none here. */
     private final class Decoder extends HttpResponseDecoder {
         Decoder() {
-            super(new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX).setMaxChunkSize(CHUNK_BYTES));
+            super(new HttpDecoderConfig()
+                    .setMaxHeaderSize(HEADER_BYTES_MAX)
+                    .setMaxChunkSize(CHUNK_BYTES)
+                    .setValidateHeaders(false)
+                    .setStrictLineParsing(false)
+                    .setAllowDuplicateContentLengths(true)
+                    .setUseRfc9112TransferEncoding(false));
         }
 
         @Override

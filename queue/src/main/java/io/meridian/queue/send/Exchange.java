@@ -35,7 +35,6 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
     private static final int UNBUDGETED_BYTES = 16 << 10;
 
     private static final long CHECK_MILLIS = 1_000;
-    private static final int INTERIM_RESPONSES_MAX = 1_000;
     private static final Pattern KEEP_ALIVE_SECONDS = Pattern.compile("timeout=([0-9]{1,6})");
 
     private final SendLoop loop;
@@ -57,7 +56,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
     private @Nullable Connection connection;
     private @Nullable HttpResponse response;
     private ResponseBudget.@Nullable Reservation reservation;
-    private int interimResponses;
+    private Hop hop;
 
     Exchange(SendLoop loop, String database, Delivery delivery, SigningKeys keys, QueuePolicy policy) {
         this.loop = loop;
@@ -65,6 +64,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
         this.delivery = delivery;
         this.keys = keys;
         this.policy = policy;
+        this.hop = Hop.firstOf(delivery, policy);
         this.body = delivery.needsResponseBody()
                 ? ResponseBody.upTo(policy.limits().messageBytes())
                 : ResponseBody.excerpt();
@@ -128,18 +128,23 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
             abortNow();
             return;
         }
-        Destination destination;
-        try {
-            destination = loop.destination(delivery.message().spec().target().url());
-        } catch (IllegalArgumentException invalid) {
-            refused(String.valueOf(invalid.getMessage()));
-            return;
-        }
         long own = delivery.message().spec().target().timeoutMillis();
         long limit = policy.limits().timeoutMillis();
         timeoutMillis = own > 0 ? Math.min(own, limit) : limit;
         startNanos = System.nanoTime();
         timer = after(Math.min(timeoutMillis, CHECK_MILLIS), this::check);
+        send();
+    }
+
+    /** Sends the request to the current hop. Its dialer checks the destination. */
+    private void send() {
+        Destination destination;
+        try {
+            destination = loop.destination(hop.url());
+        } catch (IllegalArgumentException invalid) {
+            refused(String.valueOf(invalid.getMessage()));
+            return;
+        }
         dialer = new Dialer(loop, database, destination, loop.rules(policy.allowedDestinations()), this);
         if (delivery.bodyBytes() <= INLINE_BODY_BYTES) {
             signed(sign(destination, loop.signer()));
@@ -156,7 +161,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
     }
 
     private SignedRequest sign(Destination destination, Signer signer) {
-        return SignedRequest.of(delivery, destination, keys, policy, signer, nowMillis());
+        return SignedRequest.of(delivery, hop.headers(), destination, keys, policy, signer, nowMillis());
     }
 
     private void signed(SignedRequest signed) {
@@ -173,6 +178,10 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
     @Override
     public void received(HttpObject part) {
         if (part.decoderResult().isFailure()) {
+            if (part instanceof HttpResponse head && head.status().codeClass() == HttpStatusClass.SUCCESS) {
+                // The receiver has accepted the message, whatever is wrong with its headers.
+                response = head;
+            }
             cut(NetworkErrors.ofMalformed(part.decoderResult().cause()));
         } else if (part instanceof HttpResponse head) {
             receivedHead(head);
@@ -186,14 +195,17 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
         if (status.code() < 100 || status.code() > 999 || status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
             failed("the response has the unexpected status " + status.code());
         } else if (status.codeClass() == HttpStatusClass.INFORMATIONAL) {
-            if (++interimResponses > INTERIM_RESPONSES_MAX) {
-                failed("the receiver sent more than " + INTERIM_RESPONSES_MAX + " interim responses");
-            }
+            // The final response follows.
         } else if (status.equals(HttpResponseStatus.REQUEST_TIMEOUT)
                 && !HttpUtil.isKeepAlive(head)
                 && requireNonNull(connection).mayHaveBeenStale()) {
             // Some servers announce in this way that they close an idle connection.
             resend();
+        } else if (Hop.isRedirect(head) && hop.refusalOf(head).isEmpty()) {
+            hop = hop.next(head);
+            requireNonNull(connection).close();
+            connection = null;
+            send();
         } else {
             response = head;
         }
@@ -205,8 +217,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
         if (body.memoryBytes() > UNBUDGETED_BYTES) {
             if (reservation == null) {
                 Runnable resume = () -> loop.tryExecute(() -> proceed(() -> current.setReading(true)));
-                Runnable cut = () -> loop.tryExecute(
-                        () -> proceed(() -> cut("a response's body was too slow while the node was short of memory")));
+                Runnable cut = () -> loop.tryExecute(() -> proceed(() -> giveUpMemory(current)));
                 reservation = loop.shared().budget().open(database, resume, cut);
                 watchBody(reservation, 0);
             }
@@ -220,9 +231,21 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
                 current.release(idleMillis(head));
             }
             finish(result);
-        } else if (body.isTooLong()) {
+        } else if (isCall() && body.isOverLimit()) {
             finish(attemptOfResponse());
         }
+    }
+
+    /** Frees the body's memory for other databases. The receiver may still be working, so reading goes on. */
+    private void giveUpMemory(Connection current) {
+        if (isCall()) {
+            cut("a response's body was too slow while the node was short of memory");
+            return;
+        }
+        body.shrink();
+        cancel(drainTimer);
+        release();
+        current.setReading(true);
     }
 
     /**
@@ -242,13 +265,6 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
         long millis = loop.shared().settings().idleMillis();
         Matcher hint = KEEP_ALIVE_SECONDS.matcher(head.headers().get("Keep-Alive", ""));
         return hint.find() ? Math.min(millis, Math.max(500, Long.parseLong(hint.group(1)) * 1_000 - 1_000)) : millis;
-    }
-
-    @Override
-    public void awaitsMore() {
-        if (response != null && drainTimer == null && !delivery.needsResponseBody()) {
-            drainTimer = after(loop.shared().settings().drainMillis(), () -> cut("the response's body is too slow"));
-        }
     }
 
     @Override
@@ -281,7 +297,10 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
             cut("no complete response within the timeout of " + timeoutMillis + " ms");
         } else if (connection != null && connection.isStalledFor(stallMillis)) {
             cut("the receiver has not read the request for " + stallMillis + " ms");
-        } else if (connection != null && connection.isWritten() && !connection.mayHaveBeenStale()) {
+        } else if (connection != null
+                && connection.isWritten()
+                && !connection.mayHaveBeenStale()
+                && (response != null || !hop.mayRedirect())) {
             request = null;
             timer = after(leftMillis, this::check);
             bodyDropped.complete(true);
@@ -296,7 +315,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
 
     /** Ends the attempt before the response is complete. */
     private void cut(String error) {
-        finish(isDecidedByStatus() ? attemptOfResponse() : Attempts.failed(delivery, error));
+        finish(isDecidedByStatus() ? attemptOfResponse() : Attempts.failed(delivery, hop.describe(error)));
     }
 
     private boolean isDecidedByStatus() {
@@ -313,23 +332,26 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
     }
 
     private Attempt attemptOfResponse() {
-        Attempt result = Attempts.ofResponse(delivery, requireNonNull(response), body, nowMillis());
+        HttpResponse head = requireNonNull(response);
+        Attempt result = Attempts.ofResponse(delivery, head, body, nowMillis());
         if (isCall() && body.isOverLimit() && result.outcome() == Attempt.Outcome.DELIVERED) {
             return Attempts.refused(
                     delivery,
                     "the response's body is longer than " + policy.limits().messageBytes() + " bytes");
         }
-        return result;
+        return Hop.isRedirect(head)
+                ? Attempts.withError(result, hop.refusalOf(head).orElseThrow())
+                : result;
     }
 
     @Override
     public void refused(String error) {
-        finish(Attempts.refused(delivery, error));
+        finish(Attempts.refused(delivery, hop.describe(error)));
     }
 
     @Override
     public void failed(String error) {
-        finish(Attempts.failed(delivery, error));
+        finish(Attempts.failed(delivery, hop.describe(error)));
     }
 
     private void crashed(Throwable cause) {

@@ -8,10 +8,7 @@ import java.util.Arrays;
 
 /** Keeps the start of a response's body, and counts the rest. */
 final class ResponseBody {
-    /** Reading this much to its end is cheaper than a new connection. */
-    private static final int DRAINED_BYTES_MAX = 64 << 10;
-
-    private final int keptBytesMax;
+    private int keptBytesMax;
     private byte[] kept = Bytes.EMPTY.array();
     private int length;
     private long receivedBytes;
@@ -52,9 +49,11 @@ final class ResponseBody {
         return receivedBytes > keptBytesMax;
     }
 
-    /** Whether further reading is useless. */
-    boolean isTooLong() {
-        return receivedBytes > Math.max(keptBytesMax, DRAINED_BYTES_MAX);
+    /** Frees all but an excerpt, and keeps no more from now on. */
+    void shrink() {
+        keptBytesMax = Math.min(keptBytesMax, DestinationResponse.EXCERPT_BYTES);
+        length = Math.min(length, keptBytesMax);
+        kept = Arrays.copyOf(kept, length);
     }
 
     int memoryBytes() {

@@ -11,8 +11,7 @@ import java.util.List;
  * @param authorities trusted in addition to the JDK's trust store
  * @param connectMillis the time for each of: resolving a name, connecting, and the TLS handshake
  * @param stallMillis how long a receiver may read nothing of a request that is being written
- * @param drainMillis how long the body of a response may take if only an excerpt of it is needed, or if
- *     other databases wait for its memory
+ * @param drainMillis how long the body of a response may hold memory that other databases wait for
  * @param idleMillis how long an unused connection stays open
  * @param responseBytes the memory for response bodies until they are stored; a database gets a quarter
  */

@@ -33,6 +33,7 @@ record SignedRequest(Bytes head, Bytes body, boolean isHead) {
 
     static SignedRequest of(
             Delivery delivery,
+            List<Header> forwarded,
             Destination destination,
             SigningKeys keys,
             QueuePolicy policy,
@@ -64,7 +65,7 @@ record SignedRequest(Bytes head, Bytes body, boolean isHead) {
             headers.add(new Header("Webhook-Signature", signer.webhookSignatures(keys, id, nowSeconds, body)));
         }
         addUnlessPresent(headers, delivery.ownHeaders());
-        addUnlessPresent(headers, delivery.headers());
+        addUnlessPresent(headers, forwarded);
         return new SignedRequest(
                 head(target.method(), destination, headers, body.length()),
                 body,

@@ -12,11 +12,11 @@ import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Attempt.Outcome;
 import io.meridian.engine.queue.model.DestinationResponse;
-import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.model.WorkflowLink;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +38,11 @@ final class ResponseTest {
                 CHUNKED + "1\r\no\r\n1\r\nk\r\n0\r\nTrailing: yes\r\n\r\n",
                 "HTTP/1.0 200 OK\r\n\r\nok",
                 "HTTP/1.1 200 OK\r\n\r\nok",
+                "HTTP/1.1 200\nContent-Length: 2\n\nok",
+                "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok",
+                "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nX-Odd: a\u0001b\u007f\r\nContent-Length: 2\r\n\r\nok",
+                "HTTP/1.1 102 Processing\r\n\r\n".repeat(1_001) + OK,
                 "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + OK)) {
             Attempt attempt = answeredBy(response);
             assertThat(attempt.outcome()).as(response).isEqualTo(Outcome.DELIVERED);
@@ -62,22 +67,22 @@ final class ResponseTest {
     }
 
     @Test
-    void aRedirectIsAFailureAndIsNotFollowed() throws Exception {
-        ScriptedReceiver other = fixture.receiver(always(OK));
-        Attempt attempt = answeredBy("HTTP/1.1 307 Moved\r\nLocation: " + other.url() + "\r\n\r\n");
-        assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
-        assertThat(attempt.response().headers()).containsExactly(new Header("Location", other.url()));
-        assertThat(other.connections()).isZero();
+    void aSuccessfulStatusCountsWhateverFollowsIt() throws Exception {
+        for (String rest : List.of(
+                "Content-Le",
+                "Content-Length: two\r\n\r\nok",
+                "Big: " + "x".repeat(Connection.HEADER_BYTES_MAX) + "\r\n\r\n")) {
+            assertThat(answeredBy("HTTP/1.1 200 OK\r\n" + rest).outcome()).isEqualTo(Outcome.DELIVERED);
+        }
     }
 
     @Test
     void aMalformedResponseIsAFailedAttempt() throws Exception {
         for (String response : List.of(
                 "-ERR unknown command\r\n",
-                "HTTP/1.1 200 OK\r\nContent-Le",
-                "HTTP/1.1 200 OK\r\nBig: " + "x".repeat(Connection.HEADER_BYTES_MAX) + "\r\n\r\n",
-                "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n",
-                "HTTP/1.1 102 Processing\r\n\r\n".repeat(1_001) + OK)) {
+                "HTTP/1.1 500 Error\r\nContent-Le",
+                "HTTP/1.1 500 Error\r\nBig: " + "x".repeat(Connection.HEADER_BYTES_MAX) + "\r\n\r\n",
+                "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n")) {
             Attempt attempt = answeredBy(response);
             assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
             assertThat(attempt.response().status()).isZero();
@@ -93,30 +98,30 @@ final class ResponseTest {
     }
 
     @Test
-    void anEndlessResponseIsDeliveredAndCut() throws Exception {
-        String block = "x".repeat(1 << 16);
-        ScriptedReceiver receiver = fixture.receiver(peer -> {
-            peer.read().write("HTTP/1.1 200 OK\r\n\r\n");
-            while (true) {
-                peer.write(block);
-            }
-        });
+    void aLongAndSlowResponseIsReadToItsEnd() throws Exception {
+        fixture.drainMillis = 1;
+        String chunk = "100000\r\n" + "x".repeat(1 << 20) + "\r\n";
+        ScriptedReceiver receiver = fixture.receiver(
+                always(CHUNKED + chunk.repeat(QueueLimits.INITIAL.messageBytes() / (1 << 20) + 2) + "0\r\n\r\n"));
         assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).outcome())
                 .isEqualTo(Outcome.DELIVERED);
-        Attempt whole = fixture.send(receiver.url());
-        assertThat(whole.outcome()).isEqualTo(Outcome.DELIVERED);
-        assertThat(whole.response().isBodyCut()).isTrue();
-        assertThat(whole.response().body().length()).isEqualTo(QueueLimits.INITIAL.messageBytes());
-        assertThat(List.of(receiver.ended.take(), receiver.ended.take())).containsExactlyInAnyOrder(1, 2);
+        Attempt kept = fixture.send(receiver.url());
+        assertThat(kept.response().isBodyCut()).isTrue();
+        assertThat(kept.response().body().length()).isEqualTo(QueueLimits.INITIAL.messageBytes());
+        assertThat(receiver.connections())
+                .as("only a complete response keeps its connection")
+                .isEqualTo(1);
     }
 
     @Test
-    void aStalledResponseIsDeliveredAndCut() throws Exception {
+    void aStalledResponseLastsUntilTheTimeoutAndIsDelivered() throws Exception {
         fixture.drainMillis = 20;
         ScriptedReceiver receiver = fixture.receiver(
                 peer -> peer.read().write(CHUNKED + "1\r\no\r\n").awaitClose());
-        assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).outcome())
-                .isEqualTo(Outcome.DELIVERED);
+        MessageSpec spec = MessageSpec.of(new Target(receiver.url(), "POST", List.of(), 3_000, 0, ""), Bytes.EMPTY);
+        long startNanos = System.nanoTime();
+        assertThat(fixture.send(delivery(spec, 0, false)).outcome()).isEqualTo(Outcome.DELIVERED);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(2_900));
         assertThat(receiver.ended.take()).isEqualTo(1);
     }
 
