@@ -101,7 +101,7 @@ final class GatewayIT {
                 .post(path, "a", "Upstash-Header-Forward", "true")
                 .ok();
         queue.client()
-                .withToken("")
+                .withToken(queue.tenant().token())
                 .post(path + inQuery, "b", "Upstash-Header-Forward", "true")
                 .ok();
 
@@ -266,7 +266,7 @@ final class GatewayIT {
         String base = database + "/qstash";
         try {
             alice.with("Upstash-Header-Forward", "true")
-                    .post(base + "/v2/publish/" + queue.receiver().url("/a//b?c=1"), "Hello")
+                    .post(base + "/v2/publish/" + queue.receiver().url("/a//b?c=1&qstash_token=other"), "Hello")
                     .ok();
             Receiver.Request delivery = queue.receiver().await(1).getFirst();
             assertThat(delivery.body()).isEqualTo("Hello");

@@ -24,6 +24,11 @@ class WorkflowIT {
     }
 
     @Test
+    void failedRunsKeepLateResultsAndReportLongErrors() throws Exception {
+        queue.runChecks("qstash-workflow-failures.mjs", 6);
+    }
+
+    @Test
     @Tag("long")
     void sdkTriggersCancelsListsAndRevivesRuns() throws Exception {
         queue.runChecks("qstash-workflow-admin.mjs", 17);

@@ -40,6 +40,8 @@ public final class QueueGateway {
             .withHeader("access-control-allow-methods", "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS")
             .withHeader("access-control-allow-headers", "authorization, content-type, *");
 
+    private static final Set<String> SLASHED_WRITES = Set.of("/v2/queues/", "/v2/batch/");
+
     private static final int QUOTED_PATH_CHARS_MAX = 40;
 
     private final Backend backend;
@@ -154,8 +156,11 @@ public final class QueueGateway {
 
     private Routes.Match requireRoute(Request request) {
         String path = request.rawPath();
+        // Elsewhere a final slash may stand for an empty id, and the route without it would change everything.
+        boolean ignoresSlash =
+                path.endsWith("/") && (Route.GET.contains(request.method()) || SLASHED_WRITES.contains(path));
         try {
-            return routes.require(request.method(), path);
+            return routes.require(request.method(), ignoresSlash ? path.substring(0, path.length() - 1) : path);
         } catch (HttpException missed) {
             if (!missed.status().equals(HttpResponseStatus.NOT_FOUND)) {
                 throw missed;

@@ -64,10 +64,24 @@ final class RequestToken {
                     .collect(Collectors.joining("&"));
         }
         String header = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        if (hasCredential && inQuery.map(header::contains).orElse(true)) {
+        if (hasCredential && inQuery.map(token -> hasToken(header, token)).orElse(true)) {
             headers.remove(HttpHeaderNames.AUTHORIZATION);
         }
         return new Request(request.method(), request.rawPath(), query, headers, rawParameters, request.peer())
                 .withBody(request.body());
+    }
+
+    /** Whether an Authorization header has the token, in either of its forms. */
+    private static boolean hasToken(String header, String token) {
+        String password = passwordOf(token);
+        return header.contains(token)
+                || header.contains(password)
+                || Authorization.parse(header)
+                        .filter(given -> passwordOf(given.secret()).equals(password))
+                        .isPresent();
+    }
+
+    private static String passwordOf(String token) {
+        return QueueToken.parse(token).map(QueueToken::password).orElse(token);
     }
 }

@@ -39,10 +39,16 @@ public final class MessageEndpoints {
 
     private static final Set<String> CANCEL_PARAMETERS = Filters.with(Selection.MESSAGE_IDS, "count");
     private static final Set<String> EVENT_PARAMETERS = Filters.with(
-            Selection.MESSAGE_IDS, "state", "responseStatus", "count", "cursor", "order", Selection.BODY_BYTES);
-    private static final Set<String> LOG_PARAMETERS = Stream.concat(
-                    EVENT_PARAMETERS.stream(), Stream.of(GROUP_BY, Selection.TRIM_BODY))
-            .collect(Collectors.toUnmodifiableSet());
+            Selection.MESSAGE_IDS,
+            "state",
+            "responseStatus",
+            "count",
+            "cursor",
+            "order",
+            Selection.BODY_BYTES,
+            Selection.TRIM_BODY);
+    private static final Set<String> LOG_PARAMETERS =
+            Stream.concat(EVENT_PARAMETERS.stream(), Stream.of(GROUP_BY)).collect(Collectors.toUnmodifiableSet());
     private static final Set<String> LIST_PARAMETERS =
             Filters.with(Selection.MESSAGE_IDS, "stage", "count", "cursor", "order", Selection.BODY_BYTES);
 

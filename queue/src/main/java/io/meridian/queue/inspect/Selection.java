@@ -78,7 +78,8 @@ public record Selection(Parameters parameters, Listing listing) {
     static int bodyBytesMax(Parameters parameters) {
         return (int) Math.min(
                 parameters
-                        .number(parameters.has(BODY_BYTES) ? BODY_BYTES : TRIM_BODY)
+                        .number(BODY_BYTES)
+                        .or(() -> parameters.trimmedLength(TRIM_BODY))
                         .orElse(Long.MAX_VALUE),
                 Integer.MAX_VALUE);
     }

@@ -193,6 +193,11 @@ public final class Parameters {
         return one(name).map(value -> numberOf(name, value));
     }
 
+    /** The length to which QStash's parameter cuts bodies. Its value -1 excludes them, and gives 0. */
+    public Optional<Long> trimmedLength(String name) {
+        return one(name).map(value -> value.equals("-1") ? 0 : numberOf(name, value));
+    }
+
     public static long numberOf(String name, String value) {
         if (!isNumber(value)) {
             throw invalid(name, "must be an integer that is not negative, but is " + quoted(value));

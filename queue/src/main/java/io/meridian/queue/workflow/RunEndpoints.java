@@ -79,9 +79,22 @@ final class RunEndpoints {
         for (PublishRequest request : requests) {
             String id =
                     request.options().find(WorkflowHeaders.RUN_ID).orElseGet(() -> newId(key, starts.size(), request));
-            starts.add(WorkflowActions.startOf(call, id, request, true));
+            starts.add(WorkflowActions.startOf(call, id, withDelayUnit(request), true));
         }
         return call.run(new RunOperations.TriggerRuns(starts));
+    }
+
+    /** Unlike a publish, a trigger takes a bare number of seconds as its delay. */
+    private static PublishRequest withDelayUnit(PublishRequest request) {
+        return request.options()
+                .find("Upstash-Delay")
+                .filter(Parameters::isNumber)
+                .map(seconds -> new PublishRequest(
+                        request.destination(),
+                        request.queue(),
+                        request.options().with("Upstash-Delay", seconds + "s"),
+                        request.body()))
+                .orElse(request);
     }
 
     /** A request that is repeated with its idempotency key gets the same id, and is therefore deduplicated. */
@@ -152,21 +165,40 @@ final class RunEndpoints {
     /** With {@code steps=false} it leaves out the steps and the results, which makes a list of many runs cheap. */
     private static Response log(QueueCall call) {
         Parameters parameters = RunSearch.parametersOf(
-                call, "groupBy", "state", "messageId", "cursor", "order", "steps", RunSearch.TRIM_BODY);
+                call,
+                "groupBy",
+                "state",
+                "messageId",
+                "cursor",
+                "order",
+                "steps",
+                "rawSteps",
+                "workflowRuns",
+                RunSearch.TRIM_BODY);
         if (!parameters.one("groupBy").orElse("workflowRunId").equals("workflowRunId")) {
             throw QueueError.INVALID.because("the parameter 'groupBy' must be workflowRunId");
         }
         boolean hasSteps = !parameters.has("steps") || parameters.flag("steps");
         BusyRetries reads = new BusyRetries(call);
-        return Json.ok(new RunSearch(parameters, Listing.RUNS)
-                .page(
-                        reads,
-                        "runs",
-                        parameters.count(LOG_COUNT),
-                        hasSteps,
-                        view -> hasSteps
-                                ? withSteps(call, reads, view)
-                                : Optional.of(RunJson.of(view).without("workflowRunResponse"))));
+        RunSearch search = new RunSearch(parameters, Listing.RUNS);
+        boolean checksSteps = search.asksForStepStates();
+        long trim = parameters.trimmedLength(RunSearch.TRIM_BODY).orElse(Long.MAX_VALUE);
+        boolean hasRawSteps = parameters.flag("rawSteps");
+        return Json.ok(search.page(reads, "runs", parameters.count(LOG_COUNT), hasSteps || checksSteps, view -> {
+            Optional<ObjectNode> run =
+                    hasSteps || checksSteps ? withSteps(call, reads, view) : Optional.of(RunJson.of(view));
+            if (checksSteps && run.filter(search::hasState).isEmpty()) {
+                // A search may pass over the whole log.
+                call.releaseResults();
+                return Optional.empty();
+            }
+            if (hasSteps && hasRawSteps) {
+                run.ifPresent(json ->
+                        json.putArray("rawSteps").addAll(RunJson.stepsOf(json).toList()));
+            }
+            return run.map(json ->
+                    hasSteps ? RunJson.trimmed(json, trim) : json.remove(List.of("steps", "workflowRunResponse")));
+        }));
     }
 
     /** Empty if the run has left the log meanwhile. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.workflow;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.model.DestinationResponse;
@@ -15,6 +16,7 @@ import io.meridian.queue.json.Json;
 import io.meridian.queue.json.MessageJson;
 import io.meridian.queue.json.Redaction;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The JSON of a run, in the log and in the dead-letter queue. Redacted fields are hidden. */
 final class RunJson {
@@ -50,6 +52,31 @@ final class RunJson {
             failure.callback().ifPresent(callback -> json.set("failureFunction", failureFunctionOf(failure, callback)));
         });
         return json;
+    }
+
+    /** The steps of a run of the log, without their groups. */
+    static Stream<JsonNode> stepsOf(ObjectNode run) {
+        return run.path("steps")
+                .valueStream()
+                .flatMap(group -> group.path("steps").valueStream());
+    }
+
+    /** Shortens the bodies in a run of the log to a number of characters; 0 removes them. */
+    static ObjectNode trimmed(ObjectNode run, long charsMax) {
+        if (charsMax == Long.MAX_VALUE) {
+            return run;
+        }
+        for (String field : List.of("workflowRunResponse", "out", "callBody", "callResponseBody")) {
+            for (JsonNode parent : run.findParents(field)) {
+                String body = parent.path(field).asText();
+                if (charsMax == 0) {
+                    ((ObjectNode) parent).remove(field);
+                } else if (body.codePointCount(0, body.length()) > charsMax) {
+                    ((ObjectNode) parent).put(field, body.substring(0, body.offsetByCodePoints(0, (int) charsMax)));
+                }
+            }
+        }
+        return run;
     }
 
     private static ObjectNode identityOf(String id, String url, long createdMillis) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.workflow;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.queue.inspect.Cursor;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 
 /** The list of runs that a request selects, and the reading of their entries and steps. */
 final class RunSearch {
-    /** Upstash's MCP server sends this parameter with every list. It has no effect on runs. */
+    /** Upstash's MCP server sends this parameter with every list. Only the run log applies it. */
     static final String TRIM_BODY = "trimBody";
 
     private static final Set<String> FILTERS = Set.of(
@@ -58,6 +59,9 @@ final class RunSearch {
                     Stream.of(RunView.STARTED),
                     Arrays.stream(Ending.Outcome.values()).map(outcome -> "RUN_" + outcome))
             .toList();
+
+    private static final List<String> STEP_STATES =
+            List.of("STEP_PROGRESS", "STEP_SUCCESS", "STEP_RETRY", "STEP_FAILED", "STEP_CANCELED");
 
     private final Parameters parameters;
     private final Listing listing;
@@ -91,7 +95,12 @@ final class RunSearch {
         }
         return new RunFilter(
                 common,
-                parameters.unsplit("workflowRunId"),
+                parameters.has("workflowRunId")
+                        ? parameters.unsplit("workflowRunId")
+                        : namedRuns().stream()
+                                .map(name -> name.split("@(?=[0-9]+$)", 2)[0])
+                                .distinct()
+                                .toList(),
                 matchesUrlPrefix ? urls : List.of(),
                 createdMillis.orElse(0L),
                 states,
@@ -109,7 +118,35 @@ final class RunSearch {
 
     /** @param countsSteps whether the steps of each run will be shown */
     Page.Source<RunView> matches(boolean countsSteps) {
-        return sourceOf(filterOf(false, allOf("state", STATES)), countsSteps);
+        return sourceOf(filterOf(false, asksForStepStates() ? List.of() : states()), countsSteps);
+    }
+
+    private List<String> states() {
+        return allOf(
+                "state", Stream.concat(STATES.stream(), STEP_STATES.stream()).toList());
+    }
+
+    /** Whether the matches must still be checked with {@link #hasState}. */
+    boolean asksForStepStates() {
+        return states().stream().anyMatch(STEP_STATES::contains);
+    }
+
+    /** Whether a run of the log, or one of its steps, is in one of the requested states. */
+    boolean hasState(ObjectNode run) {
+        Stream<JsonNode> ofSteps = RunJson.stepsOf(run).map(step -> step.path("state"));
+        return Stream.concat(Stream.of(run.path("workflowState")), ofSteps)
+                .map(JsonNode::asText)
+                .anyMatch(states()::contains);
+    }
+
+    /** Each is an id, followed by "@" and the run's creation time if only that run is meant. */
+    private List<String> namedRuns() {
+        return parameters.list("workflowRuns");
+    }
+
+    private boolean isNamed(Run run) {
+        List<String> names = namedRuns();
+        return names.isEmpty() || names.contains(run.id()) || names.contains(run.id() + "@" + run.createdMillis());
     }
 
     /** The matches that have not ended. */
@@ -128,7 +165,7 @@ final class RunSearch {
     /**
      * Reads one page, and returns it with its cursor.
      *
-     * @param render gives nothing for a run that has left the log meanwhile
+     * @param render gives nothing for a run that does not match, or has left the log meanwhile
      */
     ObjectNode page(
             BusyRetries reads,
@@ -142,7 +179,9 @@ final class RunSearch {
         Optional<Cursor> rest = Optional.of(start());
         while (items.isEmpty() && rest.isPresent()) {
             Page<RunView> page = Page.read(reads, source, rest.get(), count);
-            page.matches().forEach(view -> render.apply(view).ifPresent(items::add));
+            page.matches().stream()
+                    .filter(view -> isNamed(view.run()))
+                    .forEach(view -> render.apply(view).ifPresent(items::add));
             rest = page.rest();
         }
         return Cursors.addTo(json, rest);

@@ -91,14 +91,23 @@ public final class WorkflowActions {
         // The id stays taken for the deduplication window, unless the client deduplicates by something else.
         Publication publication = request.toPublication(call)
                 .withDefault(options.deduplicationBy(Publication.Deduplication.Kind.RUN_ID, runId));
-        MessageSpec spec = publication.spec();
+        // In every delivery this header would make the SDK repeat the start, so it counts as the option.
+        Target given = publication.spec().target();
+        boolean asksForSdk = options.isTrue(WorkflowHeaders.UNKNOWN_SDK)
+                || Header.find(given.headers(), WorkflowHeaders.UNKNOWN_SDK)
+                        .filter("true"::equalsIgnoreCase)
+                        .isPresent();
+        MessageSpec spec = publication
+                .spec()
+                .withTarget(given.withHeaders(Header.without(given.headers(), WorkflowHeaders.UNKNOWN_SDK)));
+        publication = publication.withSpec(spec);
         if (reportsToItself && spec.failureCallback().isEmpty()) {
             publication = publication.withSpec(
                     spec.withCallbacks(Optional.empty(), Optional.of(new Callback(spec.target(), 0))));
         }
         Start.Handshake handshake = options.isTrue("Upstash-Workflow-Trigger-By-Sdk")
                 ? Start.Handshake.ANSWERED
-                : options.isTrue(WorkflowHeaders.UNKNOWN_SDK) ? Start.Handshake.REQUESTED : Start.Handshake.NONE;
+                : asksForSdk ? Start.Handshake.REQUESTED : Start.Handshake.NONE;
         // The Python SDK announces the feature without having it. Only the JavaScript SDK sends the second header.
         boolean fetchesLazily = hasFeature(options, "LazyFetch")
                 && options.find(WorkflowHeaders.PROTOCOL).isPresent();
