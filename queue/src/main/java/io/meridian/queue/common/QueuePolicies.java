@@ -52,7 +52,11 @@ public record QueuePolicies(
                 given.logMillis(),
                 given.deadLetterMillis());
         return new QueuePolicy(
-                limits, policy.allowedDestinations(), policy.configuredKeys(), policy.signsStandardWebhooks());
+                limits,
+                policy.allowedDestinations(),
+                policy.configuredKeys(),
+                policy.signsStandardWebhooks(),
+                policy.followsRedirects());
     }
 
     private static Optional<Long> ownMessagesPerDay(Database database) {

@@ -12,13 +12,16 @@ import java.util.Optional;
  * @param allowedDestinations the rules that allow destinations with non-public addresses
  * @param configuredKeys the first signing keys, if they must not be random
  * @param signsStandardWebhooks whether deliveries also have the signature of Standard Webhooks
+ * @param followsRedirects whether 307 and 308 are followed for messages that do not say
  */
 public record QueuePolicy(
         QueueLimits limits,
         List<String> allowedDestinations,
         Optional<SigningKeys> configuredKeys,
-        boolean signsStandardWebhooks) {
-    public static final QueuePolicy DEFAULT = new QueuePolicy(QueueLimits.INITIAL, List.of(), Optional.empty(), false);
+        boolean signsStandardWebhooks,
+        boolean followsRedirects) {
+    public static final QueuePolicy DEFAULT =
+            new QueuePolicy(QueueLimits.INITIAL, List.of(), Optional.empty(), false, false);
 
     /** The keys for a database that has none yet. */
     public SigningKeys initialKeys() {

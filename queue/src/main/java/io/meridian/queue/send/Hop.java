@@ -35,7 +35,7 @@ record Hop(String url, List<Header> headers, boolean mayRedirect, int redirects)
                         Header.without(delivery.headers(), MessageOptions.FOLLOW_REDIRECTS),
                         own.equalsIgnoreCase("true"),
                         0))
-                .orElseGet(() -> new Hop(url, delivery.headers(), false, 0));
+                .orElseGet(() -> new Hop(url, delivery.headers(), policy.followsRedirects(), 0));
     }
 
     static boolean isRedirect(HttpResponse head) {
@@ -69,7 +69,7 @@ record Hop(String url, List<Header> headers, boolean mayRedirect, int redirects)
         }
     }
 
-    /** Follows a redirect that has no refusal. Any header of the user's may be a credential, so none leaves its origin. */
+    /** Follows a redirect without a refusal. Any forwarded header may be a credential, so none leaves its origin. */
     Hop next(HttpResponse redirect) {
         String target = targetOf(redirect);
         // The Host header omits a default port, so an upgrade from HTTP to HTTPS counts as the same origin.

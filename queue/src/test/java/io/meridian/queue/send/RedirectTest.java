@@ -81,6 +81,15 @@ final class RedirectTest {
     }
 
     @Test
+    void aDatabaseMayFollowRedirectsForAllItsMessages() throws Exception {
+        fixture.followsRedirects = true;
+        String url = fixture.receiver(
+                        always(redirect(308, fixture.receiver(always(OK)).url())))
+                .url();
+        assertThat(fixture.send(url).outcome()).isEqualTo(Outcome.DELIVERED);
+    }
+
+    @Test
     void aLoopEnds() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(always(redirect(307, "/again")));
         assertThat(sendFollowing(receiver.url()).response().error()).contains("more than 5");

@@ -37,6 +37,7 @@ final class SenderFixture implements AfterEachCallback {
     List<String> rules = DestinationRules.LOOPBACK_ONLY;
     List<X509Certificate> authorities = List.of();
     boolean signsStandardWebhooks;
+    boolean followsRedirects;
     int connectMillis = 30_000;
     long stallMillis = 60_000;
     long drainMillis = 60_000;
@@ -104,7 +105,8 @@ final class SenderFixture implements AfterEachCallback {
     }
 
     PendingAttempt start(String database, Delivery delivery) {
-        QueuePolicy policy = new QueuePolicy(QueueLimits.INITIAL, rules, Optional.empty(), signsStandardWebhooks);
+        QueuePolicy policy =
+                new QueuePolicy(QueueLimits.INITIAL, rules, Optional.empty(), signsStandardWebhooks, followsRedirects);
         return sender().send(database, delivery, KEYS, policy);
     }
 

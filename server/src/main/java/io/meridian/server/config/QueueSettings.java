@@ -78,6 +78,11 @@ public record QueueSettings(
             SettingType.BOOLEAN,
             "false",
             "Whether deliveries also carry the signature of Standard Webhooks.");
+    static final Setting<Boolean> FOLLOW_REDIRECTS = Setting.withDefault(
+            "queue.follow-redirects",
+            SettingType.BOOLEAN,
+            "false",
+            "Whether deliveries follow the redirects 307 and 308. A message's `Upstash-Follow-Redirects` overrides it.");
     static final Setting<Long> MESSAGE_BYTES = Setting.optional(
             "queue.message-bytes",
             SettingType.bytes("1KiB", "60MiB"),
@@ -144,6 +149,10 @@ public record QueueSettings(
             "databases.<database>.queue.standard-webhooks",
             SettingType.BOOLEAN,
             "Replaces `queue.standard-webhooks` for this database.");
+    static final Setting<Boolean> OWN_FOLLOW_REDIRECTS = Setting.optional(
+            "databases.<database>.queue.follow-redirects",
+            SettingType.BOOLEAN,
+            "Replaces `queue.follow-redirects` for this database.");
     static final Setting<Long> OWN_MESSAGES_PER_DAY = Setting.optional(
             "databases.<database>.queue.messages-per-day",
             LimitTypes.of(Limit.MESSAGES_PER_DAY),
@@ -168,6 +177,7 @@ public record QueueSettings(
             CA_FILE,
             SOURCE_ADDRESSES,
             STANDARD_WEBHOOKS,
+            FOLLOW_REDIRECTS,
             MESSAGE_BYTES,
             DELAY,
             TIMEOUT,
@@ -185,6 +195,7 @@ public record QueueSettings(
             DEAD_LETTER_RETENTION,
             OWN_ALLOW,
             OWN_STANDARD_WEBHOOKS,
+            OWN_FOLLOW_REDIRECTS,
             OWN_MESSAGES_PER_DAY,
             CURRENT_KEY,
             NEXT_KEY,
@@ -201,7 +212,8 @@ public record QueueSettings(
                 limitsOf(values),
                 values.find(ALLOW).orElse(List.of()),
                 Optional.empty(),
-                values.get(STANDARD_WEBHOOKS));
+                values.get(STANDARD_WEBHOOKS),
+                values.get(FOLLOW_REDIRECTS));
         Map<String, QueuePolicy> configured = new HashMap<>();
         Map<String, String> userIds = new HashMap<>();
         for (String database : values.keysUnder("databases")) {
@@ -214,7 +226,8 @@ public record QueueSettings(
                             values.find(OWN_ALLOW, database).orElse(standard.allowedDestinations()),
                             values.find(CURRENT_KEY, database)
                                     .map(current -> new SigningKeys(current, values.get(NEXT_KEY, database))),
-                            values.find(OWN_STANDARD_WEBHOOKS, database).orElse(standard.signsStandardWebhooks())));
+                            values.find(OWN_STANDARD_WEBHOOKS, database).orElse(standard.signsStandardWebhooks()),
+                            values.find(OWN_FOLLOW_REDIRECTS, database).orElse(standard.followsRedirects())));
             userIds.put(database, values.find(USER_ID, database).orElse(database));
         }
         return new QueueSettings(

@@ -83,9 +83,11 @@ final class QueueSettingsTest {
                 "queue: {destinations: {allow: '10.0.0.0/8, api.internal:80'}, standard-webhooks: true}");
         QueueLimits limits = policyOf(config, "blog", Long.MAX_VALUE).limits();
         assertThat(policyOf(config, "blog", Long.MAX_VALUE))
-                .isEqualTo(new QueuePolicy(limits, List.of("10.0.0.0/8", "api.internal:80"), Optional.empty(), true));
+                .isEqualTo(new QueuePolicy(
+                        limits, List.of("10.0.0.0/8", "api.internal:80"), Optional.empty(), true, false));
         assertThat(policyOf(config, "shop", Long.MAX_VALUE))
-                .isEqualTo(new QueuePolicy(limits, List.of(), Optional.of(new SigningKeys(KEY, KEY + "2")), false));
+                .isEqualTo(
+                        new QueuePolicy(limits, List.of(), Optional.of(new SigningKeys(KEY, KEY + "2")), false, false));
     }
 
     @Test

@@ -27,8 +27,9 @@ import java.util.stream.Stream;
  * Does the work that follows the end of runs, a bounded part at each alarm.
  *
  * <p>An ended run is <em>closed</em>: its waiting messages and its waiters are removed, and its invoker gets the
- * result. A resumable run keeps its waiters, and is closed again when it leaves the dead-letter queue. Once it has no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is
- * <em>purged</em> when the log is too old or too large, and its history is purged with the last run that uses it.
+ * result. A resumable run keeps its waiters, and is closed again when it leaves the dead-letter queue. Once a run has
+ * no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is <em>purged</em> when
+ * the log is too old or too large, and its history is purged with the last run that uses it.
  */
 final class Cleanup {
     private static final int ROWS_PER_RUN = 6;

@@ -91,7 +91,7 @@ public final class EventOperations {
         }
     }
 
-    /** Whether a live or resumable run has a webhook. It lets a request without a token be refused before anything is logged. */
+    /** Whether a webhook leads to a run. It lets a request without a token be refused before anything is logged. */
     public record HasWebhook(String runId, String eventId) implements QueueOperation.Read<Boolean> {
         @Override
         public Boolean run(QueueState queue) {
