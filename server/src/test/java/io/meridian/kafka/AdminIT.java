@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -310,6 +311,22 @@ class AdminIT {
             assertThat(raw.call(none, 12, MetadataResponseData.class).topics())
                     .extracting(MetadataResponseTopic::errorCode)
                     .containsExactly(Errors.UNKNOWN_TOPIC_ID.code());
+        }
+    }
+
+    @Test
+    void kafkasInternalNamesAreReserved() {
+        try (Admin admin = kafka.clients().admin();
+                Client redis = kafka.cluster().client(KafkaFixture.NODE)) {
+            for (String name :
+                    List.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata")) {
+                assertThat(new TopicProbe(kafka.cluster(), KafkaFixture.NODE).errorOf(name, true))
+                        .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+                assertThatThrownBy(admin.createTopics(List.of(new NewTopic(name, 1, (short) 1)))
+                                .all()::get)
+                        .hasMessageContaining("reserved");
+                assertThat(redis.run("TOPIC.ADD " + name + " v")).contains("reserved");
+            }
         }
     }
 }

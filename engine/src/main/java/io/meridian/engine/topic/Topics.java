@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.Segment;
@@ -9,10 +10,15 @@ import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicError;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds, creates and deletes the topics of a database. */
 public final class Topics {
+    /** A tool that reads one of these would wait forever on an ordinary topic. One that exists already stays usable. */
+    private static final Set<String> INTERNAL_NAMES =
+            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata");
+
     private final TopicState state;
     private final Tables tables;
     private final boolean hidesFeeds;
@@ -57,6 +63,10 @@ public final class Topics {
         }
         if (find(name).isPresent()) {
             throw TopicError.TOPIC_ALREADY_EXISTS.because("topic " + name + " already exists");
+        }
+        if (INTERNAL_NAMES.contains(name) && state.featureLevel() >= FeatureLevels.LEVEL_4) {
+            throw TopicError.INVALID_TOPIC_EXCEPTION.because(
+                    "the name " + name + " is reserved for an internal topic of Kafka, which Meridian does not have");
         }
         if (partitions < 1) {
             throw TopicError.INVALID_PARTITIONS.because("a topic needs at least one partition");

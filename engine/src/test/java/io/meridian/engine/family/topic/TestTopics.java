@@ -27,10 +27,18 @@ import java.util.stream.Stream;
 
 /** Topics on an engine with a manual clock. Segment files are kept in memory. */
 public final class TestTopics {
-    public final RedisCli redis = new RedisCli();
+    public final RedisCli redis;
     public TopicLimits limits = TopicLimits.DEFAULT;
 
     private final Map<Long, ByteWriter> files = new HashMap<>();
+
+    public TestTopics() {
+        this(new RedisCli());
+    }
+
+    public TestTopics(RedisCli redis) {
+        this.redis = redis;
+    }
 
     /** Runs an operation through the log's encoding; throws CommandException for an error. */
     public <R> R run(TopicOperation<R> operation) {
