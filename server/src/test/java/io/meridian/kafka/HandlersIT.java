@@ -3,6 +3,9 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.segment.BatchBuilder;
@@ -37,6 +40,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
 
 /** What the port promises its handlers: the session, the order of responses, errors and bounded memory. */
 class HandlersIT {
@@ -259,6 +263,26 @@ class HandlersIT {
             assertThat(read + slow.receiveBytes(size - read).length).isEqualTo(size);
             Await.until("the unread response is dropped", () -> other.server().heldBytes() == 0);
             assertThat(stopped.receiveBytes(size).length).isLessThan(size);
+        }
+    }
+
+    @Test
+    void anOversizedRequestIsLoggedWithTheLimit() {
+        Logger logger = (Logger) LoggerFactory.getLogger(RequestCounts.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try (HandlerPort port = HandlerPort.open(kafka.cluster(), KafkaFixture.NODE, 60_000);
+                RawKafka raw = port.connect()) {
+            raw.sendBytes(new byte[] {1, 0, 0, 0});
+
+            assertThat(raw.isClosedByBroker()).isTrue();
+            assertThat(log.list)
+                    .singleElement()
+                    .asString()
+                    .contains("16777216 bytes, and the limit is 10485760", "limits.request-bytes");
+        } finally {
+            logger.detachAppender(log);
         }
     }
 }

@@ -25,6 +25,15 @@ final class FrameReader {
     // The size of the unreleased frames that have no share of the budget.
     private int unbudgetedBytes;
 
+    /** A frame's length is above the limit, as an unsigned number. */
+    static final class TooLargeException extends InvalidRequestException {
+        private static final long serialVersionUID = 1;
+
+        TooLargeException(int size, int bytesMax) {
+            super("a request has " + Integer.toUnsignedString(size) + " bytes, and the limit is " + bytesMax);
+        }
+    }
+
     /** One request's bytes, without their length. */
     final class Frame {
         private final int size;
@@ -90,7 +99,7 @@ final class FrameReader {
             int size = length.getInt(0);
             length.clear();
             if (size < 0 || size > bytesMax) {
-                throw new InvalidRequestException("a frame of " + size + " bytes, and the limit is " + bytesMax);
+                throw new TooLargeException(size, bytesMax);
             }
             frame = new Frame(size);
             partial = frame;

@@ -166,6 +166,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
                     readFrames();
                 } while (advanceLogin());
             } catch (InvalidRequestException refused) {
+                if (refused instanceof FrameReader.TooLargeException
+                        && open().session.access().isPresent()) {
+                    port.counts().warnOfOversized(remoteAddress(), String.valueOf(refused.getMessage()));
+                }
                 refuseInput(String.valueOf(refused.getMessage()));
             }
             startNext();
