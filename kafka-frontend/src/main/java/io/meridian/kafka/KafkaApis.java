@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka;
 
+import io.meridian.kafka.admin.AbsentFeatureApis;
 import io.meridian.kafka.admin.AdminApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
@@ -12,6 +13,7 @@ import io.meridian.kafka.group.FindCoordinator;
 import io.meridian.kafka.group.GroupApis;
 import io.meridian.kafka.group.GroupRequests;
 import io.meridian.kafka.produce.ProduceApi;
+import io.meridian.kafka.transaction.TransactionAdminApis;
 import io.meridian.kafka.transaction.TransactionApis;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +40,9 @@ public final class KafkaApis {
         // Producer ids and transactions.
         apis.addAll(TransactionApis.ALL);
 
+        apis.addAll(TransactionAdminApis.of(node));
+        // Features that Meridian does not have.
+        apis.addAll(AbsentFeatureApis.ALL);
         return List.copyOf(apis);
     }
 }

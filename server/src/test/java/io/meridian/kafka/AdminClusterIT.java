@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -28,6 +30,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -279,5 +283,55 @@ class AdminClusterIT {
             assertThat(replicas).as("as many as Metadata names").isEqualTo(3);
             assertThat(admin.listGroups().all().get()).hasSize(1);
         }
+    }
+
+    @Test
+    void theOperatorsDefaultsApplyToEveryNewTopic() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(ClusterPlan.oneRegion(1))
+                .with("  default-retention: 30d\n  default-max-message-bytes: 2MiB\n  transaction-timeout-max: 1h");
+        try (LocalCluster cluster = start(plan);
+                Client redis = cluster.client("us-1");
+                Admin admin = KafkaClients.of(cluster, "us-1").admin();
+                RawKafka raw = KafkaClients.of(cluster, "us-1").raw()) {
+            TopicProbe probe = new TopicProbe(cluster, "us-1");
+            Await.until("topics are created automatically", () -> probe.errorOf("automatic", true) == Errors.NONE);
+            create(cluster, "us-1", new NewTopic("plain", 1, (short) 1));
+            create(cluster, "us-1", retainedFor(Duration.ofHours(1)));
+            assertThat(redis.run("TOPIC.ADD added v")).doesNotContain("ERR");
+            assertThat(configOf(admin, "t", "retention.ms")).isEqualTo("3600000");
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.TOPIC, "t"),
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry("retention.ms", ""), AlterConfigOp.OpType.DELETE))))
+                    .all()
+                    .get();
+
+            for (String topic : List.of("automatic", "plain", "added", "t")) {
+                assertThat(configOf(admin, topic, "retention.ms")).as(topic).isEqualTo("2592000000");
+                RawPartition partition = new RawPartition(raw, topic, 0);
+                assertThat(partition.produce(RawPartition.batchOf(2_000_000)).errorCode())
+                        .isZero();
+                assertThat(partition.produce(RawPartition.batchOf(2 << 20)).errorCode())
+                        .isEqualTo(Errors.MESSAGE_TOO_LARGE.code());
+            }
+            InitProducerIdRequestData init = new InitProducerIdRequestData().setTransactionalId("x");
+            assertThat(raw.call(init.setTransactionTimeoutMs(3_600_000), 4, InitProducerIdResponseData.class)
+                            .errorCode())
+                    .isZero();
+            assertThat(raw.call(init.setTransactionTimeoutMs(3_600_001), 4, InitProducerIdResponseData.class)
+                            .errorCode())
+                    .isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT.code());
+        }
+    }
+
+    private static String configOf(Admin admin, String topic, String name) throws Exception {
+        return admin.describeConfigs(List.of(new ConfigResource(ConfigResource.Type.TOPIC, topic)))
+                .all()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .get(name)
+                .value();
     }
 }

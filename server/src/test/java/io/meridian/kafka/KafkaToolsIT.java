@@ -2,12 +2,16 @@
 package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.server.testing.Program;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +24,7 @@ class KafkaToolsIT {
     private static final String PRODUCER = "ConsoleProducer";
     private static final String CONSUMER = "consumer.ConsoleConsumer";
     private static final String GROUPS = "consumer.group.ConsumerGroupCommand";
+    private static final String TRANSACTIONS = "TransactionsCommand";
     private static final String OFFSETS = "GetOffsetShell";
 
     @RegisterExtension
@@ -73,6 +78,42 @@ class KafkaToolsIT {
                 .containsSequence("k\tone", "k\ttwo", "k\tthree");
         assertThat(run(GROUPS, "--describe --state --group " + group)).contains("Empty");
         assertThat(run(GROUPS, "--delete --group " + group)).contains("was successful");
+    }
+
+    @Test
+    void anOpenTransactionIsFoundAndTerminated() throws Exception {
+        createTopic();
+        String id = KafkaFixture.unique("tools");
+        try (KafkaProducer<String, String> producer = kafka.clients()
+                .with("transactional.id", id)
+                .with("transaction.timeout.ms", 900_000)
+                .producer()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(topic, 1, "k", "v")).get();
+
+            assertThat(run(TRANSACTIONS, "list")).containsPattern(id + "\\s.*Ongoing");
+            assertThat(run(TRANSACTIONS, "describe --transactional-id " + id)).contains(topic + "-1");
+            assertThat(run(TRANSACTIONS, "describe-producers --partition 1 --topic " + topic)
+                            .strip())
+                    .endsWith("\t0");
+            assertThat(run(TRANSACTIONS, "find-hanging --max-transaction-timeout 0 --topic " + topic))
+                    .doesNotContain(topic);
+
+            run(TRANSACTIONS, "forceTerminateTransaction --transactionalId " + id);
+
+            assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
+        }
+    }
+
+    @Test
+    void theOtherToolsDescribeTheCluster() throws Exception {
+        createTopic();
+
+        assertThat(run("reassign.ReassignPartitionsCommand", "--list")).contains("No partition reassignments");
+        assertThat(run("LogDirsCommand", "--describe --topic-list " + topic)).contains(topic + "-1");
+        assertThat(run(CONFIGS, "--describe --entity-type clients")).doesNotContain("Quota configs");
+        assertThat(run("GroupsCommand", "--list")).contains("GROUP");
     }
 
     private void createTopic() throws Exception {

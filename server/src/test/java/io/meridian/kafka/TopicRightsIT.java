@@ -3,12 +3,18 @@ package io.meridian.kafka;
 
 import static io.meridian.kafka.SaslUser.SHA_256;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -138,6 +144,25 @@ class TopicRightsIT {
                     .getFirst();
             assertThat(partition.errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             assertThat(FetchResponse.recordsSize(partition)).isZero();
+        }
+    }
+
+    @Test
+    void transactionsAndProducersAreShownOnlyToThoseWhoMayUseThem() throws Exception {
+        assertThat(probe(SaslUser.of(tenant)).transacts("shop-1", "secrets")).isTrue();
+        assertThat(probe(SaslUser.of(tenant)).transacts("other", "secrets")).isTrue();
+
+        try (Admin admin = userWith("~topic:shop.* ~transaction:shop-* +@all")
+                .on(kafka.clients(), SHA_256)
+                .admin()) {
+            assertThat(admin.listTransactions().all().get())
+                    .extracting(TransactionListing::transactionalId)
+                    .containsExactly("shop-1");
+            assertThatThrownBy(admin.describeTransactions(List.of("other")).all()::get)
+                    .hasCauseInstanceOf(TransactionalIdAuthorizationException.class);
+            assertThatThrownBy(admin.describeProducers(List.of(new TopicPartition("secrets", 0)))
+                            .all()::get)
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
         }
     }
 }

@@ -59,7 +59,7 @@ class WireIT {
                 new byte[] {0, 0, 0, 0},
                 // An unknown key, a key for brokers only, and a truncated header.
                 new byte[] {0, 0, 0, 10, 0x70, 0, 0, 0, 0, 0, 0, 1, 0, 0},
-                new byte[] {0, 0, 0, 10, 0, 27, 0, 1, 0, 0, 0, 1, 0, 0},
+                new byte[] {0, 0, 0, 10, 0, 63, 0, 1, 0, 0, 0, 1, 0, 0},
                 new byte[] {0, 0, 0, 5, 0, 18, 0, 0, 0},
                 // Metadata 1 with two billion topics.
                 new byte[] {0, 0, 0, 14, 0, 3, 0, 1, 0, 0, 0, 1, 0, 0, 0x7f, -1, -1, -1});

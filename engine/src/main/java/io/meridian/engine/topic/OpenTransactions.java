@@ -7,9 +7,11 @@ import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.model.AbortedRange;
 import io.meridian.engine.topic.model.Partition;
+import io.meridian.engine.topic.model.PartitionKey;
 import io.meridian.engine.topic.model.ProducerEpoch;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.Transaction;
+import java.util.List;
 
 /** The partitions of open transactions: who may append to them, and how far consumers may read. */
 public final class OpenTransactions {
@@ -116,6 +118,25 @@ public final class OpenTransactions {
                         .add(log, new AbortedRange(producer.producerId(), firstOffset, marker.baseOffset()));
             }
         });
+    }
+
+    /** The existing partitions of a producer's open transaction. */
+    public List<PartitionKey> partitionsOf(long producerId) {
+        return tables.rows(TopicTables.TRANSACTION_PARTITIONS, Key.of(producerId))
+                .map(row -> row.key().afterNumber())
+                .flatMap(key -> state
+                        .topics()
+                        .find(key.firstNumber())
+                        .map(topic -> new PartitionKey(
+                                topic.name(), (int) key.afterNumber().firstNumber()))
+                        .stream())
+                .toList();
+    }
+
+    /** The first offset of a producer's open transaction in a partition, or -1. */
+    public long firstOffset(long producerId, PartitionLog log) {
+        return tables.find(TopicTables.TRANSACTION_PARTITIONS, keyOf(producerId, log))
+                .orElse(NO_RECORDS);
     }
 
     private static Key keyOf(long producerId, PartitionLog log) {

@@ -10,6 +10,7 @@ import io.meridian.engine.topic.model.TopicError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The sequence numbers of idempotent producers, by which a partition recognizes a resent batch. */
@@ -116,6 +117,13 @@ public final class Producers {
                 .takeWhile(aged -> expiryOf(aged.firstNumber()) <= state.nowMillis())
                 .forEach(this::forget);
         oldest().findFirst().ifPresent(aged -> state.maintainBy(expiryOf(aged.firstNumber())));
+    }
+
+    /** Visits the producers that a partition remembers, with their ids. */
+    public void forEachOf(PartitionLog log, BiConsumer<Long, Producer> action) {
+        tables.rows(TopicTables.PRODUCERS, log.key())
+                .forEach(row ->
+                        action.accept(row.key().afterNumber().afterNumber().firstNumber(), row.value()));
     }
 
     private void makeRoom() {

@@ -63,10 +63,16 @@ final class ConfigEntries {
                         ConfigSource.STATIC_BROKER_CONFIG),
                 entryOf("default.replication.factor", ConfigDef.Type.INT, "1", ConfigSource.DEFAULT_CONFIG),
                 entryOf("delete.topic.enable", ConfigDef.Type.BOOLEAN, "true", ConfigSource.DEFAULT_CONFIG)));
+        Map<String, String> configured = TopicConfigDefinitions.valuesOf(ConfigOverrides.of(policy.defaults()));
         for (TopicConfigDefinitions.Definition config : TopicConfigDefinitions.ALL) {
             if (config.brokerName() != null) {
                 entries.add(entryOf(
-                        config.brokerName(), config.type(), config.defaultValue(), ConfigSource.DEFAULT_CONFIG));
+                        config.brokerName(),
+                        config.type(),
+                        configured.getOrDefault(config.name(), config.defaultValue()),
+                        configured.containsKey(config.name())
+                                ? ConfigSource.STATIC_BROKER_CONFIG
+                                : ConfigSource.DEFAULT_CONFIG));
             }
         }
         entries.forEach(

@@ -55,7 +55,8 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
     public CompletableFuture<Created> create(
             String name, int partitions, List<TopicConfigDefinitions.Change> configs, boolean isDryRun) {
         requireRight("CreateTopics", name);
-        ConfigOverrides settings = TopicConfigDefinitions.apply(ConfigOverrides.NONE, configs);
+        ConfigOverrides settings =
+                TopicConfigDefinitions.apply(ConfigOverrides.NONE, configs).orElse(defaults());
         CreateTopic create =
                 new CreateTopic(name, partitions, TopicConfigDefinitions.configOf(settings), settings, isDryRun);
         String what = "CreateTopics " + name + " partitions=" + partitions + describe(settings);
@@ -81,7 +82,8 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
         };
         return new TopicAdmin(session, withoutFailures, from)
                 .submitAudited(
-                        new EnsureTopic(name, partitions),
+                        new EnsureTopic(
+                                name, partitions, session.policy().defaults().unlessKafkas()),
                         "CreateTopics " + name + " partitions=" + partitions + " (automatic)");
     }
 
@@ -121,8 +123,8 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
                 .orElseThrow(() -> Topic.Ref.of(name).unknown())
                 .settings();
         for (int attempt = 0; attempt < CONFIGURE_ATTEMPTS_MAX; attempt++) {
-            ConfigOverrides next =
-                    TopicConfigDefinitions.apply(isIncremental ? current : ConfigOverrides.NONE, changes);
+            ConfigOverrides next = TopicConfigDefinitions.apply(isIncremental ? current : ConfigOverrides.NONE, changes)
+                    .orElse(defaultsAmong(current));
             ConfigureTopic replace = new ConfigureTopic(name, current, next, TopicConfigDefinitions.configOf(next));
             if (isDryRun) {
                 return;
@@ -136,6 +138,17 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
             current = conflict.get();
         }
         throw new TimeoutException("other clients keep changing the configs of topic " + name);
+    }
+
+    private ConfigOverrides defaults() {
+        return ConfigOverrides.of(session.policy().defaults());
+    }
+
+    /** Only a setting that is removed returns to the operator's default, so no other change shortens a retention. */
+    private ConfigOverrides defaultsAmong(ConfigOverrides settings) {
+        return new ConfigOverrides(defaults().entries().stream()
+                .filter(entry -> settings.has(entry.name()))
+                .toList());
     }
 
     /** The latest settings of those of the topics that exist and that the user may describe. */

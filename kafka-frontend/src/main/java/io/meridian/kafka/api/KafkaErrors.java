@@ -21,8 +21,8 @@ import org.apache.kafka.common.requests.ApiError;
  */
 public final class KafkaErrors {
     /** Requests whose clients fail on most errors, but try again after NOT_LEADER_OR_FOLLOWER. */
-    private static final Set<ApiKeys> PARTITION_READS =
-            EnumSet.of(ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.OFFSET_FOR_LEADER_EPOCH);
+    private static final Set<ApiKeys> PARTITION_READS = EnumSet.of(
+            ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.DESCRIBE_PRODUCERS, ApiKeys.OFFSET_FOR_LEADER_EPOCH);
 
     /** Requests whose clients try again only after the errors of a coordinator. */
     private static final Set<ApiKeys> COORDINATOR_REQUESTS = EnumSet.of(
@@ -43,6 +43,8 @@ public final class KafkaErrors {
             ApiKeys.ADD_PARTITIONS_TO_TXN,
             ApiKeys.ADD_OFFSETS_TO_TXN,
             ApiKeys.END_TXN,
+            ApiKeys.LIST_TRANSACTIONS,
+            ApiKeys.DESCRIBE_TRANSACTIONS,
             ApiKeys.TXN_OFFSET_COMMIT);
 
     /** The errors that say nothing about the request itself. */

@@ -2,6 +2,7 @@
 package io.meridian.kafka.api;
 
 import io.meridian.engine.segment.SegmentReader;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
@@ -23,4 +24,13 @@ public record KafkaNode(
         Map<NodeId, HostPort> addresses,
         Predicate<NodeId> isConnected,
         SegmentReader segments,
-        TopicPolicies policies) {}
+        TopicPolicies policies) {
+    /** A database's policy, as far as the feature level of its main group allows it. */
+    public TopicPolicy policyOf(Database database) {
+        return policies.of(database)
+                .atLevel(() -> router.layouts()
+                        .find(database.id())
+                        .map(layout -> layout.main().view().featureLevel())
+                        .orElse(0));
+    }
+}

@@ -80,7 +80,7 @@ public final class RoutedTopicSession implements TopicSession {
 
     @Override
     public TopicPolicy policy() {
-        return node.policies().of(access().definition());
+        return node.policyOf(access().definition());
     }
 
     @Override

@@ -48,7 +48,7 @@ public final class TransactionApis {
                     ApiKeys.ADD_OFFSETS_TO_TXN, 0, 3, AddOffsetsToTxnRequestData.class, TransactionApis::addOffsets),
             KafkaApi.of(ApiKeys.END_TXN, 0, 3, EndTxnRequestData.class, TransactionApis::end));
 
-    private static final int ID_LENGTH_MAX = 1_024;
+    static final int ID_LENGTH_MAX = 1_024;
     private static final int PARTITIONS_MAX = 10_000;
     private static final int NONE = -1;
 
@@ -58,6 +58,11 @@ public final class TransactionApis {
         String id = request.transactionalId();
         if (id != null) {
             requireId(call, id);
+            int timeoutMax = call.session().policy().transactionMillisMax();
+            if (request.transactionTimeoutMs() > timeoutMax) {
+                throw Errors.INVALID_TRANSACTION_TIMEOUT.exception(
+                        "transaction.timeout.ms must be at most " + timeoutMax);
+            }
         }
         if ((request.producerId() == NONE) != (request.producerEpoch() == NONE)) {
             throw Errors.INVALID_REQUEST.exception("the producer id and the epoch must both be set, or neither");

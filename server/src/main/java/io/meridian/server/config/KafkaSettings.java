@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.engine.topic.model.TopicDefaults;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.kafka.api.TopicPolicy;
@@ -29,6 +30,9 @@ public record KafkaSettings(
         long compactionBytesPerSecond,
         TopicPolicies policies) {
     private static final SettingType<Integer> PARTITION_COUNT = SettingType.count(1, 100_000);
+    private static final SettingType<Duration> RETENTION = SettingType.duration("1s", "36500d");
+    private static final SettingType<Long> MESSAGE_SIZE = SettingType.bytes("1KiB", "64MiB");
+    private static final SettingType<Duration> TRANSACTION_TIME = SettingType.duration("1s", "1d");
     private static final SettingType<Long> DISK_SIZE = LimitTypes.of(Limit.TOPIC_DISK_BYTES);
 
     static final Setting<HostPort> LISTEN = Setting.optional(
@@ -64,6 +68,20 @@ public record KafkaSettings(
             DISK_SIZE,
             "1GiB",
             "The same for each managed database that has no quota of its own or from its plan.");
+    static final Setting<Duration> DEFAULT_RETENTION = Setting.withDefault(
+            "kafka.default-retention",
+            RETENTION,
+            "7d",
+            "The `retention.ms` of a new topic whose creator names none. Existing topics keep theirs.");
+    static final Setting<Long> MESSAGE_BYTES = Setting.optional(
+            "kafka.default-max-message-bytes",
+            MESSAGE_SIZE,
+            "The same for `max.message.bytes`. If unset, Kafka's 1048588. `limits.request-bytes` must be larger.");
+    static final Setting<Duration> TRANSACTION_TIMEOUT = Setting.withDefault(
+            "kafka.transaction-timeout-max",
+            TRANSACTION_TIME,
+            "15m",
+            "The longest `transaction.timeout.ms` that a producer may ask for.");
     static final Setting<Duration> IDLE_TIMEOUT = Setting.withDefault(
             "kafka.idle-timeout",
             SettingType.duration("1s", "1d"),
@@ -80,6 +98,9 @@ public record KafkaSettings(
     static final Setting<Integer> OWN_DEFAULT_PARTITIONS = own(DEFAULT_PARTITIONS, PARTITION_COUNT);
     static final Setting<Integer> OWN_PARTITIONS = own(PARTITIONS, PARTITION_COUNT);
     static final Setting<Long> OWN_DISK_BYTES = own(DISK_BYTES, DISK_SIZE);
+    static final Setting<Duration> OWN_DEFAULT_RETENTION = own(DEFAULT_RETENTION, RETENTION);
+    static final Setting<Long> OWN_MESSAGE_BYTES = own(MESSAGE_BYTES, MESSAGE_SIZE);
+    static final Setting<Duration> OWN_TRANSACTION_TIMEOUT = own(TRANSACTION_TIMEOUT, TRANSACTION_TIME);
 
     /** In documentation order, without the addresses. */
     static final List<Setting<?>> ALL = List.of(
@@ -88,12 +109,18 @@ public record KafkaSettings(
             PARTITIONS,
             DISK_BYTES,
             MANAGED_DISK_BYTES,
+            DEFAULT_RETENTION,
+            MESSAGE_BYTES,
+            TRANSACTION_TIMEOUT,
             IDLE_TIMEOUT,
             COMPACTION_BYTES_PER_SECOND,
             OWN_AUTO_CREATE,
             OWN_DEFAULT_PARTITIONS,
             OWN_PARTITIONS,
-            OWN_DISK_BYTES);
+            OWN_DISK_BYTES,
+            OWN_DEFAULT_RETENTION,
+            OWN_MESSAGE_BYTES,
+            OWN_TRANSACTION_TIMEOUT);
 
     public KafkaSettings {
         addresses = Map.copyOf(addresses);
@@ -108,7 +135,9 @@ public record KafkaSettings(
         TopicPolicy managed = new TopicPolicy(
                 new TopicLimits(values.get(PARTITIONS), values.get(MANAGED_DISK_BYTES)),
                 values.get(AUTO_CREATE),
-                values.get(DEFAULT_PARTITIONS));
+                values.get(DEFAULT_PARTITIONS),
+                defaultsOf(values.get(DEFAULT_RETENTION), values.find(MESSAGE_BYTES)),
+                (int) values.get(TRANSACTION_TIMEOUT).toMillis());
         Map<String, TopicPolicy> configured = new HashMap<>();
         for (String database : values.keysUnder("databases")) {
             configured.put(database, policyOf(values, database));
@@ -129,6 +158,17 @@ public record KafkaSettings(
                                 .or(() -> values.find(DISK_BYTES))
                                 .orElse(0L)),
                 values.find(OWN_AUTO_CREATE, database).orElse(values.get(AUTO_CREATE)),
-                values.find(OWN_DEFAULT_PARTITIONS, database).orElse(values.get(DEFAULT_PARTITIONS)));
+                values.find(OWN_DEFAULT_PARTITIONS, database).orElse(values.get(DEFAULT_PARTITIONS)),
+                defaultsOf(
+                        values.find(OWN_DEFAULT_RETENTION, database).orElse(values.get(DEFAULT_RETENTION)),
+                        values.find(OWN_MESSAGE_BYTES, database).or(() -> values.find(MESSAGE_BYTES))),
+                (int) values.find(OWN_TRANSACTION_TIMEOUT, database)
+                        .orElse(values.get(TRANSACTION_TIMEOUT))
+                        .toMillis());
+    }
+
+    private static TopicDefaults defaultsOf(Duration retention, Optional<Long> messageBytes) {
+        return new TopicDefaults(
+                retention.toMillis(), messageBytes.map(Long::intValue).orElse(TopicDefaults.KAFKA.batchBytesMax()));
     }
 }

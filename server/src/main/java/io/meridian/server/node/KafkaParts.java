@@ -70,8 +70,7 @@ public final class KafkaParts implements AutoCloseable {
                 peer -> store.isConnected(peer.name()),
                 store.segments(),
                 config.kafka().policies());
-        router.quotas()
-                .limitTopics(database -> config.kafka().policies().of(database).forCommands());
+        router.quotas().limitTopics(database -> node.policyOf(database).forCommands());
         router.servePartitions(new PartitionStreams(node, heapBytes / BUDGET_HEAP_DIVISOR));
         this.leaders = leaders;
         leaders.register(Shards.SERVICE, shards);

@@ -9,20 +9,32 @@ import static io.meridian.kafka.differential.Requests.createTopic;
 import static io.meridian.kafka.differential.Requests.fetch;
 import static io.meridian.kafka.differential.Requests.fetchOffsets;
 import static io.meridian.kafka.differential.Requests.produce;
+import static org.apache.kafka.common.protocol.ApiKeys.ALTER_CLIENT_QUOTAS;
 import static org.apache.kafka.common.protocol.ApiKeys.ALTER_CONFIGS;
+import static org.apache.kafka.common.protocol.ApiKeys.ALTER_PARTITION_REASSIGNMENTS;
+import static org.apache.kafka.common.protocol.ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
 import static org.apache.kafka.common.protocol.ApiKeys.API_VERSIONS;
+import static org.apache.kafka.common.protocol.ApiKeys.CREATE_ACLS;
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_PARTITIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_TOPICS;
+import static org.apache.kafka.common.protocol.ApiKeys.DELETE_ACLS;
 import static org.apache.kafka.common.protocol.ApiKeys.DELETE_TOPICS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_ACLS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CLIENT_QUOTAS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CLUSTER;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_LOG_DIRS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS;
+import static org.apache.kafka.common.protocol.ApiKeys.ELECT_LEADERS;
 import static org.apache.kafka.common.protocol.ApiKeys.FIND_COORDINATOR;
 import static org.apache.kafka.common.protocol.ApiKeys.INCREMENTAL_ALTER_CONFIGS;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_PARTITION_REASSIGNMENTS;
 import static org.apache.kafka.common.protocol.ApiKeys.METADATA;
+import static org.apache.kafka.common.protocol.ApiKeys.WRITE_TXN_MARKERS;
 
 import io.meridian.kafka.differential.Requests.TestTopic;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Discovering the cluster, and administering topics and their configs. */
 final class AdminScenarios {
@@ -34,7 +46,21 @@ final class AdminScenarios {
             Scenario.of("deleting topics", AdminScenarios::deleting, DELETE_TOPICS),
             Scenario.of("describing configs", AdminScenarios::describingConfigs, DESCRIBE_CONFIGS),
             Scenario.of("replacing configs", AdminScenarios::replacingConfigs, ALTER_CONFIGS),
-            Scenario.of("changing configs", AdminScenarios::changingConfigs, INCREMENTAL_ALTER_CONFIGS));
+            Scenario.of("changing configs", AdminScenarios::changingConfigs, INCREMENTAL_ALTER_CONFIGS),
+            Scenario.of(
+                    "absent features",
+                    AdminScenarios::absentFeatures,
+                    WRITE_TXN_MARKERS,
+                    DESCRIBE_ACLS,
+                    CREATE_ACLS,
+                    DELETE_ACLS,
+                    LIST_PARTITION_REASSIGNMENTS,
+                    ALTER_PARTITION_REASSIGNMENTS,
+                    ELECT_LEADERS,
+                    DESCRIBE_CLIENT_QUOTAS,
+                    ALTER_CLIENT_QUOTAS,
+                    DESCRIBE_USER_SCRAM_CREDENTIALS,
+                    ALTER_USER_SCRAM_CREDENTIALS));
 
     private static final int SET = 0;
     private static final int DELETE = 1;
@@ -53,6 +79,28 @@ final class AdminScenarios {
         for (int keyType : List.of(0, 1, 9)) {
             both.send(FIND_COORDINATOR, "{keyType: %d, key: '~a', coordinatorKeys: ['~a', '~b', '']}", keyType);
         }
+    }
+
+    private static void absentFeatures(Brokers both) {
+        String filter = "resourceTypeFilter: 1, patternTypeFilter: 3, operation: 1, permissionType: 1";
+        both.send(DESCRIBE_ACLS, "{%s}", filter);
+        both.send(DELETE_ACLS, "{filters: [{%s}]}", filter);
+        both.send(CREATE_ACLS, """
+                {creations: [{resourceType: 2, resourceName: '~t', resourcePatternType: 3, principal: 'User:a',
+                              host: '*', operation: 3, permissionType: 3}]}
+                """);
+        both.send(LIST_PARTITION_REASSIGNMENTS, "{}");
+        both.send(WRITE_TXN_MARKERS, "{}");
+        both.send(DESCRIBE_CLIENT_QUOTAS, "{}");
+        both.allowing(
+                Intended.NO_CLUSTER_CHANGES,
+                () -> Stream.of(
+                                ALTER_PARTITION_REASSIGNMENTS,
+                                ELECT_LEADERS,
+                                ALTER_CLIENT_QUOTAS,
+                                DESCRIBE_USER_SCRAM_CREDENTIALS,
+                                ALTER_USER_SCRAM_CREDENTIALS)
+                        .forEach(api -> both.send(api, "{}")));
     }
 
     private static void metadata(Brokers both) {

@@ -143,6 +143,15 @@ enum Intended {
             "Produce .*\\.errorCode: NONE \\| INVALID_(RECORD|TIMESTAMP)",
             "Produce .*\\.(baseOffset|logStartOffset\\w*): .* \\| (-1|absent)"),
 
+    /** Meridian keeps no start time of a transaction that has ended, and has no coordinator whose epoch could count. */
+    NO_HISTORY_OF_TRANSACTIONS(
+            Scope.WHERE_ALLOWED,
+            "DescribeTransactions .*\\.transactionStartTimeMs: set \\| -1",
+            "DescribeProducers .*\\.coordinatorEpoch: \\d+ \\| -1"),
+
+    /** No client may place replicas, set quotas, or manage users through Kafka's requests. */
+    NO_CLUSTER_CHANGES(Scope.WHERE_ALLOWED, ".*errorCode: NONE \\| CLUSTER_AUTHORIZATION_FAILED"),
+
     /** A partition to which a transaction has written nothing gets no marker, because markers are free of quotas. */
     NO_MARKER_WITHOUT_RECORDS(Scope.WHERE_ALLOWED, "ListOffsets .*\\.offset: 1 \\| 0"),
     ;

@@ -31,6 +31,8 @@ final class Normalizer {
             "host",
             "port",
             "logDir",
+            "transactionStartTimeMs",
+            "lastTimestamp",
             "logAppendTimeMs");
 
     private static final Set<String> UNSET = Set.of("", "-1", "null", Uuid.ZERO_UUID.toString());

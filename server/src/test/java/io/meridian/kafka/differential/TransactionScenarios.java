@@ -12,8 +12,11 @@ import static io.meridian.kafka.differential.Requests.listOffset;
 import static io.meridian.kafka.differential.Requests.produce;
 import static org.apache.kafka.common.protocol.ApiKeys.ADD_OFFSETS_TO_TXN;
 import static org.apache.kafka.common.protocol.ApiKeys.ADD_PARTITIONS_TO_TXN;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_PRODUCERS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_TRANSACTIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.END_TXN;
 import static org.apache.kafka.common.protocol.ApiKeys.INIT_PRODUCER_ID;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_TRANSACTIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.TXN_OFFSET_COMMIT;
 
 import io.meridian.kafka.differential.Requests.TestTopic;
@@ -29,7 +32,13 @@ final class TransactionScenarios {
     static final List<Scenario> ALL = List.of(
             Scenario.of("commits and aborts", TransactionScenarios::commitsAndAborts, SUBJECTS),
             Scenario.of("requests out of turn", TransactionScenarios::outOfTurn, SUBJECTS),
-            Scenario.of("fencing", TransactionScenarios::fencing, SUBJECTS));
+            Scenario.of("fencing", TransactionScenarios::fencing, SUBJECTS),
+            Scenario.of(
+                    "inspecting transactions",
+                    TransactionScenarios::inspecting,
+                    LIST_TRANSACTIONS,
+                    DESCRIBE_TRANSACTIONS,
+                    DESCRIBE_PRODUCERS));
 
     private TransactionScenarios() {}
 
@@ -53,6 +62,28 @@ final class TransactionScenarios {
         producer.addPartitions(topic, "[1]");
         producer.end(true);
         both.allowing(Intended.NO_MARKER_WITHOUT_RECORDS, () -> listOffset(both, topic, 1, LATEST, READ_COMMITTED));
+    }
+
+    private static void inspecting(Brokers both) {
+        TestTopic topic = createTopic(both, "~t");
+        Transactor producer = Transactor.init(both, "~x");
+        Runnable inspect = () -> {
+            both.send(LIST_TRANSACTIONS, "{producerIdFilters: [%s]}", producer.producerId());
+            both.send(
+                    LIST_TRANSACTIONS,
+                    "{producerIdFilters: [%s], stateFilters: ['Ongoing', 'Odd']}",
+                    producer.producerId());
+            both.send(DESCRIBE_TRANSACTIONS, "{transactionalIds: ['~x', '~unknown']}");
+            both.send(
+                    DESCRIBE_PRODUCERS,
+                    "{topics: [{name: '~t', partitionIndexes: [0, 1, 2]}, {name: '~unknown', partitionIndexes: [0]}]}");
+        };
+        inspect.run();
+        producer.addPartitions(topic, "[0]");
+        producer.produce(topic, 0, 0);
+        inspect.run();
+        producer.end(true);
+        both.allowing(Intended.NO_HISTORY_OF_TRANSACTIONS, inspect);
     }
 
     private static void outOfTurn(Brokers both) {

@@ -30,6 +30,7 @@ import io.meridian.engine.topic.instance.RestExpiry;
 import io.meridian.engine.topic.redis.FeedRetention;
 import io.meridian.engine.topic.transaction.TransactionExtension;
 import io.meridian.engine.topic.transaction.TransactionOperations;
+import io.meridian.engine.topic.transaction.TransactionQueries;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -72,7 +73,8 @@ public final class TopicOperations {
                     operationsIn(InstanceOperations.class),
 
                     // Producer ids and transactions.
-                    operationsIn(TransactionOperations.class)));
+                    operationsIn(TransactionOperations.class),
+                    operationsIn(TransactionQueries.class)));
 
     private TopicOperations() {}
 

@@ -34,7 +34,7 @@ public record AddRecord(
     /** Finds a topic, or creates it if the policy allows that. */
     public static Topic topicOf(TopicState state, String name, CommandPolicy policy) {
         return policy.createdPartitions() > 0
-                ? new EnsureTopic(name, policy.createdPartitions()).run(state)
+                ? new EnsureTopic(name, policy.createdPartitions(), policy.defaults()).run(state)
                 : state.topics().require(Topic.Ref.of(name));
     }
 

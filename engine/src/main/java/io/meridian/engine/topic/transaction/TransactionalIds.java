@@ -66,6 +66,13 @@ final class TransactionalIds {
         return tables.ascending(index, Key.ROOT, Key.of(nowMillis + 1))
                 .findFirst()
                 .or(() -> tables.ascending(index, Key.of(nowMillis + 2 * timeoutMillisMax), Key.ROOT.end())
+                        .filter(row -> row.key().firstNumber()
+                                >= nowMillis
+                                        + 2L
+                                                * find(idOf(row))
+                                                        .orElseThrow()
+                                                        .owner()
+                                                        .timeoutMillis())
                         .findFirst())
                 .map(TransactionalIds::idOf);
     }

@@ -17,8 +17,11 @@ import java.util.concurrent.TimeUnit;
 
 /** The life cycle of a database's transactions. Changing a constant needs a feature level. */
 final class Transactions {
-    /** Kafka's default of {@code transaction.max.timeout.ms}. */
+    /** Kafka's default of {@code transaction.max.timeout.ms}, and the limit below feature level 4. */
     static final long TIMEOUT_MILLIS_MAX = TimeUnit.MINUTES.toMillis(15);
+
+    /** The highest limit that an operator can set. The frontend enforces the one that is set. */
+    static final long LONG_TIMEOUT_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
     /** Kafka's default of {@code transactional.id.expiration.ms}. */
     static final long IDLE_MILLIS_MAX = TimeUnit.DAYS.toMillis(7);
@@ -52,9 +55,10 @@ final class Transactions {
 
     /** See {@link TransactionOperations.InitTransactions}. */
     ProducerEpoch init(String id, int timeoutMillis, Optional<ProducerEpoch> current) {
-        if (timeoutMillis <= 0 || timeoutMillis > TIMEOUT_MILLIS_MAX) {
+        long timeoutMax = state.featureLevel() >= FeatureLevels.LEVEL_4 ? LONG_TIMEOUT_MILLIS_MAX : TIMEOUT_MILLIS_MAX;
+        if (timeoutMillis <= 0 || timeoutMillis > timeoutMax) {
             throw TopicError.INVALID_TRANSACTION_TIMEOUT.because(
-                    "transaction.timeout.ms must be from 1 to " + TIMEOUT_MILLIS_MAX);
+                    "transaction.timeout.ms must be from 1 to " + timeoutMax);
         }
         Transaction known = ids.find(id).orElse(null);
         if (known == null) {

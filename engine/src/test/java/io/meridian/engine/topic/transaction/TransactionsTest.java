@@ -206,8 +206,36 @@ class TransactionsTest {
     }
 
     @Test
+    void aLongTimeoutIsNotMistakenForACorrectedClock() {
+        int timeout = (int) Transactions.LONG_TIMEOUT_MILLIS_MAX;
+        ProducerEpoch slow = topics.run(new InitTransactions("q", timeout, Optional.empty()));
+        var _ = topics.run(new TransactionOperations.BeginTransaction("q", slow));
+
+        var _ = topics.run(new Maintain());
+        pass(timeout - 1);
+        assertThat(totals().open()).isOne();
+
+        pass(1);
+        assertThat(totals().open()).isZero();
+    }
+
+    @Test
+    void aProducerThatHasTimedOutGetsTheNewEpochOnlyUntilAnotherTakesItsId() {
+        producer.send(0);
+        pass(TIMEOUT_MILLIS);
+        InitTransactions bump = new InitTransactions("p", TIMEOUT_MILLIS, Optional.of(producer.epoch));
+
+        assertThat(producer.end(false)).isFalse();
+        assertThat(topics.run(bump).epoch()).isOne();
+
+        var _ = new TestProducer(topics, "p");
+        assertThatThrownBy(() -> producer.end(false)).hasMessageStartingWith("PRODUCER_FENCED");
+        assertThatThrownBy(() -> topics.run(bump)).hasMessageStartingWith("PRODUCER_FENCED");
+    }
+
+    @Test
     void theTimeoutIsLimited() {
-        int longest = (int) Transactions.TIMEOUT_MILLIS_MAX;
+        int longest = (int) Transactions.LONG_TIMEOUT_MILLIS_MAX;
         assertThat(topics.run(new InitTransactions("q", longest, Optional.empty()))
                         .epoch())
                 .isZero();
