@@ -16,6 +16,12 @@ public record KafkaJars(String classPath) {
         return new KafkaJars(Program.requireFetched("kafka", "kafka-4/libs").path() + "/*");
     }
 
+    /** MirrorMaker 2. Skips the test if it has not been fetched. */
+    public static KafkaJars requireMirrorMaker() {
+        return new KafkaJars(
+                Program.requireFetched("mirror-maker", "mirror-maker/libs").path() + "/*");
+    }
+
     public Program.Result run(String mainClass, String input, String... arguments) {
         return new Program(JAVA)
                 .run(Map.of(), input, argumentsOf(mainClass, arguments).toArray(String[]::new));
