@@ -8,6 +8,7 @@ import io.meridian.server.demo.DemoEdge;
 import io.meridian.server.demo.DemoFolder;
 import io.meridian.server.demo.DemoInput;
 import io.meridian.server.demo.DemoPage;
+import io.meridian.server.demo.DemoProgress;
 import io.meridian.server.demo.DemoSettings;
 import io.meridian.server.demo.WideArea;
 import io.meridian.server.log.Logs;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -41,6 +43,8 @@ import picocli.CommandLine.TypeConversionException;
 final class DemoCommand implements Callable<Integer> {
     /** How long start-up may go without progress. */
     private static final int START_SECONDS = 60;
+
+    private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(10);
 
     private static final int KAFKA_PORT = 9092;
 
@@ -114,7 +118,7 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--check",
             description = "Run a self-check on free ports: write, read at each consistency level, kill a leader, "
-                    + "verify, and exit with 0 or 1")
+                    + "verify, and exit with 0, with 1 after a violation, or with 69 if it could not finish")
     private boolean check;
 
     @Option(names = "--dry-run", hidden = true, description = "Only validate the options, folder and ports")
@@ -159,8 +163,9 @@ final class DemoCommand implements Callable<Integer> {
         boolean hasSucceeded = false;
         try {
             Logs.toFile(folder.resolve("demo.log"));
-            hasSucceeded = run(settings, folder, stopping);
-            return hasSucceeded ? ExitCode.OK : 1;
+            int status = run(settings, folder, stopping);
+            hasSucceeded = status == ExitCode.OK;
+            return status;
         } finally {
             cleanUp(folder, taken, hasSucceeded);
         }
@@ -204,27 +209,31 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** Runs until a signal arrives or the check finishes; false if the check found a violation. */
-    private boolean run(DemoSettings settings, Path folder, CountDownLatch stopping)
+    /** Runs until a signal arrives or the check finishes, and returns the exit status. */
+    private int run(DemoSettings settings, Path folder, CountDownLatch stopping)
             throws StartException, IOException, InterruptedException {
         PrintWriter out = out();
         long started = System.nanoTime();
         out.println("Starting " + settings.size() + " in this process ...");
         out.flush();
-        try (DemoCluster cluster = DemoCluster.start(settings, folder)) {
+        try (DemoProgress progress = new DemoProgress(out, PROGRESS_PERIOD);
+                DemoCluster cluster = DemoCluster.start(
+                        settings, folder, starting -> progress.step(() -> "starting: " + starting.status()))) {
             if (!cluster.awaitServing(START_SECONDS, stopping)) {
                 if (stopping.getCount() == 0) {
-                    return true;
+                    return ExitCode.OK;
                 }
                 throw new StartException(
-                        ExitCode.UNAVAILABLE, "the cluster is not serving and has stopped making progress");
+                        ExitCode.UNAVAILABLE,
+                        "the cluster is not serving and has stopped making progress: " + cluster.status());
             }
             out.printf(Locale.ROOT, "Serving after %.1f s.%n%n", (System.nanoTime() - started) / 1e9);
             if (check) {
-                return new DemoCheck(cluster, out, stopping).run();
+                return new DemoCheck(cluster, out, progress, stopping).run();
             }
+            progress.stop();
             serve(cluster, stopping);
-            return true;
+            return ExitCode.OK;
         }
     }
 
@@ -234,7 +243,11 @@ final class DemoCommand implements Callable<Integer> {
         try (DemoEdge edge = hasEdge ? DemoEdge.start(cluster) : null) {
             DemoPage page = new DemoPage(cluster, out);
             page.table();
-            page.tour();
+            try {
+                page.tour();
+            } catch (IOException slow) {
+                out.printf("The sample commands did not finish: %s%n%n", slow.getMessage());
+            }
             if (edge != null) {
                 edge.describe(out);
             }

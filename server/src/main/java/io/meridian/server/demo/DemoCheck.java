@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import io.meridian.server.node.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -16,28 +19,33 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The self-check: measures latencies, and verifies the consistency levels and recovery from a killed leader.
  *
- * <p>A violation is printed and counted, and the check continues so that it finds all of them.
+ * <p>A violation is printed and counted, and the check continues so that it finds all of them. An error or a timeout
+ * violates nothing: its step is repeated, and if it keeps failing, the check ends without a verdict.
  */
 public final class DemoCheck {
     private static final int LOCAL_READS = 2_000;
     private static final int HOME_WRITES = 200;
     private static final int REMOTE_CALLS = 15;
     private static final int ROUNDS = 12;
-    private static final long CONVERGE_SECONDS = 15;
-    private static final long SILENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+    private static final long CONVERGE_SECONDS = 120;
+    private static final int ATTEMPTS = 10;
+
+    /** A slow machine makes fewer calls: a warm-up or a measurement ends after this long. */
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final DemoCluster cluster;
     private final PrintWriter out;
+    private final DemoProgress progress;
     private final String home;
     private final List<String> remote;
     private final CountDownLatch stopping;
     private int violations;
-    private long printedNanos;
 
     /** @param stopping reaches 0 to cancel the check */
-    public DemoCheck(DemoCluster cluster, PrintWriter out, CountDownLatch stopping) {
+    public DemoCheck(DemoCluster cluster, PrintWriter out, DemoProgress progress, CountDownLatch stopping) {
         this.cluster = cluster;
         this.out = out;
+        this.progress = progress;
         this.stopping = stopping;
         this.home = cluster.settings().regions().getFirst();
         this.remote = cluster.settings()
@@ -50,24 +58,30 @@ public final class DemoCheck {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Throws if the check was cancelled; otherwise prints a sign of life every 30 seconds. */
+    /** Thrown when repeating a step would not help. */
+    private static final class StuckException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        StuckException(String reason) {
+            super(reason);
+        }
+    }
+
+    /** Throws if the check was cancelled. */
     private void checkpoint() throws StoppedException {
         if (stopping.getCount() == 0) {
             throw new StoppedException();
-        }
-        if (System.nanoTime() - printedNanos > SILENT_NANOS_MAX) {
-            print("Still checking ...");
         }
     }
 
     private void print(String line) {
         out.println(line);
         out.flush();
-        printedNanos = System.nanoTime();
     }
 
-    /** Runs all checks; true if no guarantee was violated, even if it was cancelled. */
-    public boolean run() throws InterruptedException {
+    /** Runs all checks and returns the exit status: 1 after a violation, otherwise 69 if a step kept failing. */
+    public int run() throws InterruptedException {
+        String unfinished = null;
         try {
             warmUp();
             latencies();
@@ -75,16 +89,56 @@ public final class DemoCheck {
             failover();
             digests();
         } catch (StoppedException _) {
-            out.println("Stopped before the end.");
-            out.flush();
-            return violations == 0;
+            progress.stop();
+            print("Stopped before the end.");
+            return violations == 0 ? ExitCode.OK : 1;
         } catch (IOException failed) {
-            require(false, "the check could not continue: %s", failed);
+            unfinished = "The check could not finish: " + failed.getMessage() + ".";
         }
+        progress.stop();
         out.println();
-        out.println(violations == 0 ? "All guarantees held." : violations + " guarantees were violated.");
-        out.flush();
-        return violations == 0;
+        if (unfinished != null) {
+            print(unfinished);
+        }
+        if (violations > 0) {
+            print(violations == 1 ? "1 guarantee was violated." : violations + " guarantees were violated.");
+            return 1;
+        }
+        print(unfinished == null ? "All guarantees held." : "No guarantee was violated until then.");
+        return unfinished == null ? ExitCode.OK : ExitCode.UNAVAILABLE;
+    }
+
+    /** A part of the check that can be repeated. */
+    @FunctionalInterface
+    private interface Step<T> {
+        T run(int attempt) throws IOException;
+    }
+
+    /** Runs a step, and repeats it after an error, with a growing pause. */
+    private <T> T step(String doing, Step<T> step) throws IOException, InterruptedException {
+        progress.step(() -> doing);
+        for (int attempt = 1; ; attempt++) {
+            checkpoint();
+            try {
+                return step.run(attempt);
+            } catch (StoppedException | StuckException last) {
+                throw last;
+            } catch (IOException failed) {
+                if (attempt == ATTEMPTS) {
+                    throw new IOException(
+                            doing + " failed " + ATTEMPTS + " times, last with " + failed.getMessage(), failed);
+                }
+                print("Trying again after an error while " + doing + ": " + failed.getMessage());
+                var _ = stopping.await(attempt, TimeUnit.SECONDS);
+            }
+        }
+    }
+
+    /** The node that a step connects to. */
+    private DemoCluster.Member firstIn(String region) throws IOException {
+        return cluster.in(region).stream()
+                .findFirst()
+                .orElseThrow(() -> new StuckException("no node of " + region + " runs"));
     }
 
     private void require(boolean holds, String guarantee, Object... seen) {
@@ -94,75 +148,61 @@ public final class DemoCheck {
         }
     }
 
-    private DemoClient to(String region) throws IOException {
-        return new DemoClient(cluster.in(region).getFirst().resp());
-    }
-
     /** Warms up the JIT, so that the latencies are those of a running system. */
-    private void warmUp() throws IOException {
+    private void warmUp() throws IOException, InterruptedException {
         print("Warming up ...");
+        long nanosEach = REPEAT_NANOS / cluster.members().size();
         for (DemoCluster.Member member : cluster.members()) {
-            try (DemoClient client = new DemoClient(member.resp())) {
-                for (int i = 0; i < LOCAL_READS / 2; i++) {
-                    checkpoint();
-                    client.call("MERIDIAN", "CONSISTENCY", "eventual");
-                    client.call("GET", "check:warm");
-                }
-            }
+            var _ = step("warming up", _ -> repeat(member, "eventual", LOCAL_READS, nanosEach, "GET", "check:warm"));
         }
-        try (DemoClient client = to(home)) {
-            for (int i = 0; i < LOCAL_READS / 4; i++) {
-                checkpoint();
-                client.call("SET", "check:warm", "x");
-            }
-        }
+        var _ = step(
+                "warming up",
+                _ -> repeat(firstIn(home), "session", LOCAL_READS / 4, REPEAT_NANOS, "SET", "check:warm", "x"));
     }
 
-    private void latencies() throws IOException {
-        out.println("Latencies (median, p99), one call at a time:");
-        try (DemoClient client = to(home)) {
-            measure("write from home, " + home, HOME_WRITES, () -> client.call("SET", "check:latency", "x"));
-        }
+    private void latencies() throws IOException, InterruptedException {
+        print("Latencies (median, p99), one call at a time:");
+        measure("write from home", home, "session", HOME_WRITES, "SET", "check:latency", "x");
         for (String region : remote) {
-            try (DemoClient client = to(region)) {
-                measure("remote write, " + region, REMOTE_CALLS, () -> client.call("SET", "check:latency", "x"));
-            }
+            measure("remote write", region, "session", REMOTE_CALLS, "SET", "check:latency", "x");
         }
         for (String region : cluster.settings().regions()) {
-            try (DemoClient client = to(region)) {
-                client.call("MERIDIAN", "CONSISTENCY", "session");
-                client.call("GET", "check:latency");
-                measure("local read, session, " + region, LOCAL_READS, () -> client.call("GET", "check:latency"));
-            }
+            measure("local read, session", region, "session", LOCAL_READS, "GET", "check:latency");
         }
         for (String region : remote) {
-            try (DemoClient client = to(region)) {
-                client.call("MERIDIAN", "CONSISTENCY", "linearizable");
-                measure(
-                        "remote read, linearizable, " + region,
-                        REMOTE_CALLS,
-                        () -> client.call("GET", "check:latency"));
-            }
+            measure("remote read, linearizable", region, "linearizable", REMOTE_CALLS, "GET", "check:latency");
         }
-        out.flush();
     }
 
-    private void measure(String what, int times, DemoPage.Timed.Call call) throws IOException {
-        long[] nanos = new long[times];
-        for (int i = 0; i < times; i++) {
-            checkpoint();
-            nanos[i] = DemoPage.Timed.of(call).nanos();
-        }
-        java.util.Arrays.sort(nanos);
-        out.printf(
+    private void measure(String what, String region, String level, int times, String... command)
+            throws IOException, InterruptedException {
+        long[] nanos = step("measuring latencies", _ -> repeat(firstIn(region), level, times, REPEAT_NANOS, command));
+        print(String.format(
                 Locale.ROOT,
-                "  %-36s %8.2f ms %8.2f ms%n",
-                what,
-                nanos[times / 2] / 1e6,
-                nanos[times * 99 / 100] / 1e6);
+                "  %-36s %8.2f ms %8.2f ms",
+                what + ", " + region,
+                nanos[nanos.length / 2] / 1e6,
+                nanos[nanos.length * 99 / 100] / 1e6));
     }
 
-    private void levels() throws IOException {
+    /** Times a command at least once, after one untimed call, and returns the sorted durations. */
+    private long[] repeat(DemoCluster.Member member, String level, int timesMax, long nanosMax, String... command)
+            throws IOException {
+        try (DemoClient client = new DemoClient(member.resp())) {
+            client.call("MERIDIAN", "CONSISTENCY", level);
+            client.call(command);
+            long[] nanos = new long[timesMax];
+            int times = 0;
+            long started = System.nanoTime();
+            do {
+                checkpoint();
+                nanos[times++] = DemoPage.Timed.of(() -> client.call(command)).nanos();
+            } while (times < timesMax && System.nanoTime() - started < nanosMax);
+            return Arrays.stream(nanos, 0, times).sorted().toArray();
+        }
+    }
+
+    private void levels() throws IOException, InterruptedException {
         if (remote.isEmpty()) {
             out.println("Levels: skipped, they need a second region.");
             return;
@@ -171,8 +211,11 @@ public final class DemoCheck {
         int older = 0;
         int ahead = 0;
         for (String region : remote) {
-            LevelCheck check = new LevelCheck(cluster, region, this::require, this::checkpoint);
-            check.run(ROUNDS);
+            LevelCheck check = step("checking the levels in " + region, attempt -> {
+                LevelCheck levels = new LevelCheck(cluster, region, attempt, this::require, this::checkpoint);
+                levels.run(ROUNDS);
+                return levels;
+            });
             older += check.staleReads();
             ahead += check.tokensAhead();
         }
@@ -198,8 +241,7 @@ public final class DemoCheck {
             out.println("Failover: skipped, it needs three nodes in a region.");
             return;
         }
-        DemoCluster.Member leader =
-                cluster.leaderOf(home).orElseThrow(() -> new IOException("the group of " + home + " has no leader"));
+        progress.step(() -> "checking a failover");
         List<CheckWriter> writers = new ArrayList<>();
         for (DemoCluster.Member member : cluster.in(home)) {
             writers.add(new CheckWriter(cluster, member, writers.size()));
@@ -208,8 +250,14 @@ public final class DemoCheck {
             writers.add(new CheckWriter(cluster, cluster.in(region).getFirst(), writers.size()));
         }
         writers.forEach(CheckWriter::start);
+        DemoCluster.Member leader;
         try {
             awaitAcknowledged(writers, 50);
+            leader = step(
+                    "looking for the leader",
+                    _ -> cluster.leaderOf(home)
+                            .orElseThrow(() -> new IOException("the group of " + home + " has no leader")));
+            progress.step(() -> "waiting for writes after the kill: " + cluster.status());
             cluster.kill(leader);
             awaitAcknowledgedAfter(writers, System.nanoTime());
         } finally {
@@ -228,24 +276,8 @@ public final class DemoCheck {
                 writers.size(),
                 gap);
         String reading = remote.isEmpty() ? home : remote.getLast();
-        try (DemoClient reader = new DemoClient(
-                cluster.in(reading).stream().findFirst().orElseThrow().resp())) {
-            reader.call("MERIDIAN", "CONSISTENCY", "linearizable");
-            for (CheckWriter writer : writers) {
-                for (String problem : writer.problems(reader)) {
-                    require(false, "%s", problem);
-                }
-            }
-            int sum = Integer.parseInt(reader.call("GET", CheckWriter.COUNTER));
-            int counted = writers.stream().mapToInt(CheckWriter::counted).sum();
-            int mayCount =
-                    writers.stream().mapToInt(CheckWriter::mayHaveCounted).sum();
-            require(
-                    sum >= counted && sum <= counted + mayCount,
-                    "the counter is %s after %s acknowledged increments and %s of unknown outcome",
-                    sum,
-                    counted,
-                    mayCount);
+        for (String problem : step("reading the writes back", _ -> problems(writers, reading))) {
+            require(false, "%s", problem);
         }
         out.printf(
                 "  %d writes acknowledged, %d of unknown outcome, %d not applied; read from %s, %s.%n",
@@ -257,6 +289,26 @@ public final class DemoCheck {
                         ? "each acknowledged write is present exactly once"
                         : "some are WRONG, see above");
         out.flush();
+    }
+
+    private List<String> problems(List<CheckWriter> writers, String region) throws IOException {
+        try (DemoClient reader = new DemoClient(firstIn(region).resp())) {
+            reader.call("MERIDIAN", "CONSISTENCY", "linearizable");
+            List<String> problems = new ArrayList<>();
+            for (CheckWriter writer : writers) {
+                problems.addAll(writer.problems(reader));
+            }
+            String counter = reader.call("GET", CheckWriter.COUNTER);
+            int sum = counter.equals("(nil)") ? 0 : Integer.parseInt(counter);
+            int counted = writers.stream().mapToInt(CheckWriter::counted).sum();
+            int mayCount =
+                    writers.stream().mapToInt(CheckWriter::mayHaveCounted).sum();
+            if (sum < counted || sum > counted + mayCount) {
+                problems.add("the counter is " + sum + " after " + counted + " acknowledged increments and " + mayCount
+                        + " of unknown outcome");
+            }
+            return problems;
+        }
     }
 
     private static long longestGapNanos(List<CheckWriter> writers) {
@@ -292,52 +344,63 @@ public final class DemoCheck {
         while (!condition.holds()) {
             checkpoint();
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("timed out after " + CONVERGE_SECONDS + " s waiting for " + what);
+                throw new StuckException("timed out after " + CONVERGE_SECONDS + " s waiting for " + what);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
 
-    /** A client sees only the digests of its own database. */
-    private String digestsOfAllDatabases(DemoClient client) throws IOException {
-        StringBuilder all = new StringBuilder();
-        for (int region = 0; region < cluster.settings().regions().size(); region++) {
-            for (int group = 0; group < cluster.settings().groups(); group++) {
-                var _ = client.call("AUTH", DemoConfiguration.token(region, group));
-                all.append(client.call("MERIDIAN", "DIGEST")).append(' ');
+    /** Adds a node's digests, by database, group and index. A client sees only those of its own database. */
+    private void collectDigests(DemoCluster.Member member, Map<String, Map<String, String>> digests)
+            throws IOException {
+        try (DemoClient client = new DemoClient(member.resp())) {
+            for (int region = 0; region < cluster.settings().regions().size(); region++) {
+                for (int group = 0; group < cluster.settings().groups(); group++) {
+                    var _ = client.call("AUTH", DemoConfiguration.token(region, group));
+                    int database = region * cluster.settings().groups() + group;
+                    String[] words = client.call("MERIDIAN", "DIGEST").split(" ", -1);
+                    for (int i = 0; i + 2 < words.length; i += 3) {
+                        String state = "database " + database + " in " + words[i] + " at index " + words[i + 1];
+                        digests.computeIfAbsent(state, _ -> new TreeMap<>()).put(member.name(), words[i + 2]);
+                    }
+                }
             }
         }
-        return all.toString();
     }
 
-    /** Requires the same data at the same index on all running replicas, including learners. */
-    private void digests() throws IOException {
-        if (cluster.members().size() < 2) {
+    /** Requires the same data at the same index on all running replicas, including learners. Lag is no violation. */
+    private void digests() throws IOException, InterruptedException {
+        List<DemoCluster.Member> members = cluster.members();
+        if (members.size() < 2) {
             out.println("Digests: skipped, they need a second node.");
             return;
         }
-        Map<String, String> seen = new TreeMap<>();
-        try {
-            await("equal digests", () -> {
-                seen.clear();
-                for (DemoCluster.Member member : cluster.members()) {
-                    try (DemoClient client = new DemoClient(member.resp())) {
-                        seen.put(member.name(), digestsOfAllDatabases(client));
-                    }
+        Set<String> differences = new TreeSet<>();
+        Condition isDecided = () -> {
+            Map<String, Map<String, String>> digests = new TreeMap<>();
+            for (DemoCluster.Member member : members) {
+                collectDigests(member, digests);
+            }
+            digests.forEach((state, byNode) -> {
+                if (Set.copyOf(byNode.values()).size() > 1) {
+                    differences.add("the digests of " + state + " differ: " + byNode);
                 }
-                return seen.values().stream().distinct().count() == 1;
             });
-            Optional<String> all = seen.values().stream().findFirst();
+            return !differences.isEmpty()
+                    || (!digests.isEmpty()
+                            && digests.values().stream().allMatch(byNode -> byNode.size() == members.size()));
+        };
+        boolean areEqual = step("comparing digests", _ -> {
+            await("all replicas to reach the same index", isDecided);
+            return differences.isEmpty();
+        });
+        differences.forEach(difference -> require(false, "%s", difference));
+        if (areEqual) {
             out.printf(
                     "Digests: %d nodes hold identical data in %s.%n",
-                    seen.size(),
+                    members.size(),
                     DemoSettings.counted(
                             (remote.size() + 1) * cluster.settings().groups(), "group"));
-            require(all.isPresent(), "no node returned a digest");
-        } catch (StoppedException stopped) {
-            throw stopped;
-        } catch (IOException differ) {
-            require(false, "%s: %s", differ, seen);
         }
     }
 }

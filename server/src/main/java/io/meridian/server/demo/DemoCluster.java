@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Runs all nodes of a demo in this process, each with the configuration that it would have in its own process. */
 public final class DemoCluster implements AutoCloseable {
@@ -95,27 +96,35 @@ public final class DemoCluster implements AutoCloseable {
      * @throws StartException if a port is in use; nothing has been written then
      */
     public static DemoCluster start(DemoSettings settings, Path data) throws StartException, IOException {
+        return start(settings, data, _ -> {});
+    }
+
+    /** The same, and passes the cluster to the observer before its first node starts, only for {@link #status}. */
+    public static DemoCluster start(DemoSettings settings, Path data, Consumer<DemoCluster> observer)
+            throws StartException, IOException {
         requireFreePorts(settings);
         // Brokers advertise each other's ports, so these must be known before any node starts.
         DemoSettings withPorts = settings.kafkaPort() != 0
                 ? settings
                 : settings.withKafkaPort(FreePorts.first(
                         DemoSettings.portOffsets(settings.regions().size(), settings.nodesPerRegion())));
-        return launch(withPorts, data);
+        return launch(withPorts, data, observer);
     }
 
     /** Like {@link #start}, but the nodes have no Kafka listener. */
     public static DemoCluster startWithoutKafka(DemoSettings settings, Path data) throws StartException, IOException {
         DemoSettings withoutKafka = settings.withKafkaPort(0);
         requireFreePorts(withoutKafka);
-        return launch(withoutKafka, data);
+        return launch(withoutKafka, data, _ -> {});
     }
 
-    private static DemoCluster launch(DemoSettings settings, Path data) throws StartException, IOException {
+    private static DemoCluster launch(DemoSettings settings, Path data, Consumer<DemoCluster> observer)
+            throws StartException, IOException {
         int threads = Runtime.getRuntime().availableProcessors();
         DemoCluster cluster =
                 new DemoCluster(settings, data, TransportThreads.startForMany(threads), EventLoops.start(threads));
         try {
+            observer.accept(cluster);
             cluster.startNodes();
             return cluster;
         } catch (StartException | IOException | RuntimeException failed) {
@@ -267,6 +276,18 @@ public final class DemoCluster implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** How far start-up has come. */
+    public String status() {
+        List<Member> running = members();
+        List<Replica> replicas = running.stream()
+                .flatMap(member -> member.node().serving().store().replicas().stream())
+                .toList();
+        return running.size() + " of " + settings.regions().size() * settings.nodesPerRegion() + " nodes run, "
+                + replicas.stream().filter(Replica::isLeader).count() + " of "
+                + replicas.stream().map(Replica::group).distinct().count() + " groups have a leader, "
+                + replicas.stream().filter(Replica::isServing).count() + " of " + replicas.size() + " replicas serve";
     }
 
     /** Increases when a replica applies entries, learns of a leader, or starts serving. */

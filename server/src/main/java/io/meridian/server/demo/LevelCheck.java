@@ -41,13 +41,14 @@ final class LevelCheck {
         void check() throws IOException;
     }
 
-    LevelCheck(DemoCluster cluster, String region, Assertions assertions, Interruption interruption) {
+    /** @param attempt selects the keys: an earlier attempt's write of unknown outcome may still be applied */
+    LevelCheck(DemoCluster cluster, String region, int attempt, Assertions assertions, Interruption interruption) {
         this.cluster = cluster;
         this.home = cluster.settings().regions().getFirst();
         this.region = region;
         this.assertions = assertions;
         this.interruption = interruption;
-        this.key = "check:level:" + region;
+        this.key = "check:level:" + region + ":" + attempt;
     }
 
     /** How many eventual reads were stale. */
