@@ -16,6 +16,8 @@ import io.meridian.server.config.LogLevel;
 import io.meridian.server.config.LoggingSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
@@ -74,6 +76,8 @@ public final class Logs {
             ExpectedLines expected = new ExpectedLines();
             expected.start();
             appender.addFilter(expected);
+            appender.addFilter(new RepeatedWarnings(
+                    appender, CompletableFuture.delayedExecutor(RepeatedWarnings.PERIOD_SECONDS, TimeUnit.SECONDS)));
             for (String logger : REPEATING) {
                 context.getLogger(logger).setLevel(Level.OFF);
             }

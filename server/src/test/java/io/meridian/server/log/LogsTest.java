@@ -140,7 +140,53 @@ final class LogsTest {
         assertThat(lines.getLast()).endsWith("the rest are dropped, 181 so far");
     }
 
+    @Test
+    void aRepeatedWarningIsLoggedOnlyAFewTimes() {
+        String log = logged(new LoggingSettings(LogLevel.INFO, LogFormat.TEXT), () -> {
+            for (int i = 0; i < 1_696; i++) {
+                context.getLogger("com.alipay.sofa.jraft.Some").warn("fsm is busy, index={}.", i);
+                context.getLogger("io.meridian.Some").warn("group us/{} has stopped", i % 100);
+                context.getLogger("io.meridian.server.audit.AuditLog").warn("a login failed");
+            }
+        });
+
+        assertThat(log.lines().filter(line -> line.contains("fsm is busy"))).hasSize(5);
+        assertThat(log.lines().filter(line -> line.contains("has stopped"))).hasSize(500);
+        assertThat(log.lines().filter(line -> line.contains("a login failed"))).hasSize(1_696);
+    }
+
+    @Test
+    void omittedWarningsAreCountedAtTheEndOfThePeriod() throws IOException {
+        List<String> lines = new ArrayList<>();
+        AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(new String(new NodeJsonEncoder("us-1").encode(event), StandardCharsets.UTF_8));
+            }
+        };
+        List<Runnable> timers = new ArrayList<>();
+        log.addFilter(new RepeatedWarnings(log, timers::add));
+        log.start();
+        Logger some = context.getLogger("io.meridian.Some");
+        some.addAppender(log);
+
+        for (int i = 0; i < 100; i++) {
+            some.warn("no reply in {} ms", i);
+        }
+        timers.removeFirst().run();
+        some.warn("no reply in 7 ms");
+
+        assertThat(lines).hasSize(7);
+        assertThat(json(lines.get(5)).get("message").asText())
+                .isEqualTo("95 more like this in 30 s: no reply in 99 ms");
+        assertThat(timers).hasSize(1);
+    }
+
     private String logged(LoggingSettings settings) {
+        return logged(settings, () -> {});
+    }
+
+    private String logged(LoggingSettings settings, Runnable more) {
         PrintStream before = System.err;
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         System.setErr(new PrintStream(bytes, true, StandardCharsets.UTF_8));
@@ -158,6 +204,7 @@ final class LogsTest {
                         .info("a script says");
             }
             context.getLogger("com.alipay.sofa.jraft.core.ReplicatorGroupImpl").error("replicator connection");
+            more.run();
         } finally {
             System.setErr(before);
         }
