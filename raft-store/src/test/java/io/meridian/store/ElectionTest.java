@@ -8,11 +8,39 @@ import com.alipay.sofa.jraft.util.RepeatedTimer;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ElectionTest {
     private static final int HOUR_MILLIS = 3_600_000;
+
+    /** A round trip takes more than two election timeouts, as between nodes that are starved of CPU. */
+    @Test
+    @Tag("long")
+    void votersThatAnswerSlowerThanTheElectionTimeoutElectALeaderAndCommit(@TempDir Path directory) throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            new TestClient().run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
+            String leader = cluster.leaderName();
+            long delayNanos = cluster.tuning().electionTimeoutMillis() * 1_100_000L;
+            cluster.delay((_, _) -> delayNanos);
+            cluster.crash(leader);
+            long applied = cluster.replicas().stream()
+                    .mapToLong(Replica::appliedIndex)
+                    .max()
+                    .orElseThrow();
+
+            eventually(
+                    "a new leader has committed an entry",
+                    () -> cluster.replicas().stream().anyMatch(Replica::isLeader));
+            new TestClient().run(cluster, "SET k w");
+
+            eventually(
+                    "both voters have applied the write",
+                    () -> cluster.replicas().stream().allMatch(replica -> replica.appliedIndex() > applied));
+        }
+    }
 
     @Test
     void aDeadLeaderIsDetectedWithoutWaitingForJraftsTimer(@TempDir Path directory) throws Exception {

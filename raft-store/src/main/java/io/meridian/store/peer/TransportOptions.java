@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param queuedBytesMax the bytes queued on one stream; one message is always accepted if the queue is empty
  * @param handshake how long a connection may take until its stream is welcomed; twice that if the peer has
  *     accepted the connection by then
- * @param silence how long a stream whose calls time out may receive nothing before it is reopened
+ * @param silence how long a stream whose calls time out may receive nothing before it is reopened; up to four
+ *     times that after earlier streams timed out
  * @param backoffMin the delay before the first reconnect
  * @param backoffMax the longest delay between reconnects
  * @param keepAlive the ping interval; gRPC pings at most every 10 s

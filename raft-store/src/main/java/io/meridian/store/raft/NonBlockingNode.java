@@ -12,9 +12,12 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
+import com.google.protobuf.Message;
 import io.meridian.store.handoff.CallerRunsQueue;
 import io.meridian.store.handoff.RaftQueues;
 import io.meridian.store.logstorage.WakingLog;
@@ -48,6 +51,7 @@ class NonBlockingNode extends NodeImpl {
 
     private static final VarHandle FSM_CALLER = field("fsmCaller", FSMCaller.class);
     private static final VarHandle ELECTION_TIMER = field("electionTimer", RepeatedTimer.class);
+    private static final VarHandle VOTE_TIMER = field("voteTimer", RepeatedTimer.class);
     private static final VarHandle LEADER_HEARD_MILLIS = field("lastLeaderTimestamp", long.class);
 
     /** The election timer's task: it requests pre-votes unless a leader was heard from within the timeout. */
@@ -59,6 +63,7 @@ class NonBlockingNode extends NodeImpl {
     private static final MethodHandle STEP_DOWN = method("stepDown", long.class, boolean.class, Status.class);
 
     private final RandomGenerator random;
+    private final ElectionBackoff backoff;
 
     // The last leader contact for which a silence timer was set.
     private final AtomicLong watchedMillis = new AtomicLong(Long.MIN_VALUE);
@@ -76,9 +81,10 @@ class NonBlockingNode extends NodeImpl {
         void close();
     }
 
-    NonBlockingNode(String group, PeerId replica, RandomGenerator random) {
+    NonBlockingNode(String group, PeerId replica, RandomGenerator random, int electionTimeoutMillis) {
         super(group, replica);
         this.random = random;
+        this.backoff = new ElectionBackoff(electionTimeoutMillis);
     }
 
     private static VarHandle field(String name, Class<?> type) {
@@ -155,6 +161,61 @@ class NonBlockingNode extends NodeImpl {
                 watchSilence();
             }
         }
+    }
+
+    /**
+     * Applies the {@link ElectionBackoff} to elections, votes and the leader's check of its majority. JRaft's
+     * resetElectionTimeoutMs would also space out the heartbeats, which voters with a shorter timeout depend on.
+     *
+     * @param group the group's name for the log
+     */
+    void adjustElectionTimeout(String group) {
+        int timeoutMillis;
+        try (Held _ = hold(readLock)) {
+            long nowMillis = Utils.monotonicMs();
+            long silentMillis = nowMillis - (long) LEADER_HEARD_MILLIS.getVolatile(this);
+            timeoutMillis = backoff.update((long) TERM.get(this), hasLeader(), silentMillis, nowMillis);
+            if (timeoutMillis == getOptions().getElectionTimeoutMs()) {
+                return;
+            }
+        }
+        try (Held _ = hold(writeLock)) {
+            if (timeoutMillis > getOptions().getElectionTimeoutMs()) {
+                LOG.warn(
+                        "group {}: elections keep failing, so the election timeout is now {} ms; "
+                                + "the voters may be short of CPU",
+                        group,
+                        timeoutMillis);
+            }
+            getOptions().setElectionTimeoutMs(timeoutMillis);
+            // Candidates split the vote forever unless they are spread over more than a message's delay.
+            getRaftOptions().setMaxElectionDelayMs(timeoutMillis / 2);
+            ((RepeatedTimer) VOTE_TIMER.get(this)).reset(timeoutMillis);
+        }
+    }
+
+    /** Waits for the node's lock. */
+    private boolean hasLeader() {
+        PeerId leader = super.getLeaderId();
+        return leader != null && !leader.isEmpty();
+    }
+
+    @Override
+    public Message handlePreVoteRequest(RequestVoteRequest request) {
+        backoff.preVoted(request.getTerm());
+        return super.handlePreVoteRequest(request);
+    }
+
+    /** Ignores a pre-vote that is granted after the leader was heard again; JRaft would depose that leader. */
+    @Override
+    public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
+        if (response.getGranted()) {
+            if (hasLeader()) {
+                return;
+            }
+            backoff.preVoted(term + 1);
+        }
+        super.handlePreVoteResponse(voter, term, response);
     }
 
     /**

@@ -142,7 +142,7 @@ public final class RaftMember implements Supplier<Node> {
     }
 
     private NonBlockingNode newNode() {
-        return new NonBlockingNode(raftName, self(), random);
+        return new NonBlockingNode(raftName, self(), random, tuning.electionTimeoutMillis());
     }
 
     @Override
@@ -270,6 +270,7 @@ public final class RaftMember implements Supplier<Node> {
             configuration.update(now);
             if (now.contains(self())) {
                 node.startElectionTimer();
+                node.adjustElectionTimeout(group);
             }
             return true;
         } catch (IllegalStateException waits) {

@@ -40,6 +40,12 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     /** The slowest link that can still carry entries of any size: 64 KB/s. */
     private static final int BYTES_PER_MILLI_MIN = 64;
 
+    /** The largest factor by which a stream extends its timeouts after its predecessors timed out. */
+    private static final int PATIENCE_MAX = 4;
+
+    /** For how long after a stream is created that factor applies. */
+    private static final long PATIENT_NANOS = Duration.ofMinutes(1).toNanos();
+
     /** The stream's owner. Each method is called at most once, on an event loop or the timer, and must not block. */
     interface Listener {
         void welcomed(OutboundStream stream, Welcome welcome);
@@ -59,6 +65,9 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     private final Map<Long, PendingCall> pending = new ConcurrentHashMap<>();
     private final AtomicLong lastCall = new AtomicLong();
     private final AtomicBoolean isEnded = new AtomicBoolean();
+    private final long createdNanos = System.nanoTime();
+    private final int initialPatience;
+    private volatile boolean hasTimedOut;
     private volatile boolean isWelcomed;
     private volatile boolean takesRelayBatches;
     // Since when calls have been pending with nothing received; 0 if none is pending. A race loses at most one frame's
@@ -66,18 +75,33 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     private volatile long silentSinceNanos;
     private volatile @Nullable FrameWriter writer;
 
+    /** @param patience see {@link #nextPatience} */
     OutboundStream(
             ManagedChannel channel,
             Listener listener,
             TransportOptions options,
             TransportCounters counters,
-            Executor fallback) {
+            Executor fallback,
+            int patience) {
         this.channel = channel;
         this.listener = listener;
         this.options = options;
         this.counters = counters;
         this.fallback = fallback;
+        this.initialPatience = patience;
         this.reader = new FrameReader(options.messageBytesMax(), counters);
+    }
+
+    /**
+     * The factor for the timeouts of the link's next stream: doubled if this one timed out. The peer may only be slow,
+     * and every new connection makes it slower.
+     */
+    int nextPatience() {
+        return hasTimedOut ? Math.min(2 * patience(), PATIENCE_MAX) : 1;
+    }
+
+    private int patience() {
+        return System.nanoTime() - createdNanos < PATIENT_NANOS ? initialPatience : 1;
     }
 
     /** Sends the hello. The stream closes itself if no welcome arrives in time. */
@@ -92,7 +116,8 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
         CoarseTimer.runAfter(timeout.toMillis(), () -> {
             // A peer that has completed the HTTP/2 handshake is slow, not gone. Starting again would repeat its work.
             if (!isWelcomed && channel.getState(false) == ConnectivityState.READY) {
-                CoarseTimer.runAfter(timeout.toMillis(), () -> requireWelcome(timeout.multipliedBy(2)));
+                Duration more = timeout.multipliedBy(patience());
+                CoarseTimer.runAfter(more.toMillis(), () -> requireWelcome(timeout.plus(more)));
             } else {
                 requireWelcome(timeout);
             }
@@ -101,6 +126,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
 
     private void requireWelcome(Duration waited) {
         if (!isWelcomed) {
+            hasTimedOut = true;
             end(Status.DEADLINE_EXCEEDED.withDescription("no welcome in " + waited));
         }
     }
@@ -242,8 +268,10 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
         waiting.fail(new InvokeTimeoutException("no reply in " + timeoutMillis + " ms"));
         // A frozen or vanished peer leaves its connection open for minutes.
         long since = silentSinceNanos;
-        if (since != 0 && System.nanoTime() - since > options.silence().toNanos()) {
-            end(Status.UNAVAILABLE.withDescription("calls time out and nothing was received for " + options.silence()));
+        Duration silence = options.silence().multipliedBy(patience());
+        if (since != 0 && System.nanoTime() - since > silence.toNanos()) {
+            hasTimedOut = true;
+            end(Status.UNAVAILABLE.withDescription("calls time out and nothing was received for " + silence));
         }
     }
 

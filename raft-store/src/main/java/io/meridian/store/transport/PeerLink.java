@@ -66,6 +66,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
     private volatile @Nullable EventLoop loop;
     private volatile boolean isClosed;
     private boolean isWaiting; // for the backoff before the next attempt
+    private int patience = 1; // of the next stream
 
     /** The callbacks run on an event loop: after each welcome, and when a welcomed stream closes. */
     PeerLink(
@@ -204,7 +205,8 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
                 this,
                 context.options(),
                 context.counters(),
-                context.threads().control());
+                context.threads().control(),
+                patience);
         stream.opening(opening);
         opening.open(context.self(), peer, trafficClass);
     }
@@ -238,6 +240,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
             }
             levels = NodeFeatureLevels.NONE;
             wasReady = ended.wasWelcomed();
+            patience = ended.nextPatience();
             if (isClosed) {
                 stream.failed();
             } else {

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
@@ -34,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 /** One replica's JRaft RPC client. All replicas of a node share the node's links. */
 final class PeerRpcClient implements RpcClient {
     private static final AtomicLong LAST_NUMBER = new AtomicLong();
+
+    /**
+     * For how many election timeouts the reply to a vote request is awaited. JRaft waits for one; slower voters would
+     * never complete a pre-vote, and so never start the elections that make them back off.
+     */
+    private static final int VOTE_TIMEOUTS = 4;
 
     private final long number = LAST_NUMBER.incrementAndGet();
     private final List<ReplicatorGroup> replicatorGroups = new CopyOnWriteArrayList<>();
@@ -180,7 +187,8 @@ final class PeerRpcClient implements RpcClient {
         }
         String node = endpoint.getIp();
         if (own == null || !(request instanceof AppendEntriesRequest entries)) {
-            bound.call(node, (Message) request, callback, timeoutMillis);
+            int timeouts = request instanceof RequestVoteRequest ? VOTE_TIMEOUTS : 1;
+            bound.call(node, (Message) request, callback, timeouts * timeoutMillis);
             return;
         }
         // Asks the replicator rather than the topology, which runs ahead of it: only a learner's replicator counts
@@ -198,7 +206,8 @@ final class PeerRpcClient implements RpcClient {
                     new VoterReply(own.spareVoters(), node, lastIndex, sender.getBallotBox(), callback),
                     timeoutMillis);
         } else {
-            bound.call(node, entries, callback, timeoutMillis);
+            // A replicator keeps the configured election timeout, even while the replica has backed off.
+            bound.call(node, entries, callback, Math.max(timeoutMillis, own.getElectionTimeoutMs() / 2));
         }
     }
 

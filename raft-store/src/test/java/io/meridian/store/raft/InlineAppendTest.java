@@ -46,7 +46,7 @@ final class InlineAppendTest {
 
     private static final class OpenNode extends NonBlockingNode {
         OpenNode() {
-            super("inline", PeerTransport.peerId("a"), StoreEnvironment.SYSTEM_RANDOM);
+            super("inline", PeerTransport.peerId("a"), StoreEnvironment.SYSTEM_RANDOM, 1_000);
         }
 
         Lock lock() {

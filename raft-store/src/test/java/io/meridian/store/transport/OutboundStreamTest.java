@@ -42,7 +42,8 @@ final class OutboundStreamTest {
                 },
                 TransportOptions.defaults(),
                 new TransportCounters(),
-                Runnable::run);
+                Runnable::run,
+                1);
 
         assertThatThrownBy(() -> stream.call(
                         RaftMessageKind.RAFT_MESSAGE_UNSPECIFIED,

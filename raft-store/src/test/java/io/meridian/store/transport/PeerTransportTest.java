@@ -187,6 +187,31 @@ class PeerTransportTest {
         eventually("a is connected", () -> a.transport().isReady("b"));
     }
 
+    /** Calls time out, and the first reply takes longer than a stream may be silent. */
+    @Test
+    void aLinkToASlowPeerIsNotReopenedForever() throws Exception {
+        TransportOptions usual = TransportOptions.defaults();
+        TransportOptions options = new TransportOptions(
+                usual.messageBytesMax(),
+                usual.queuedBytesMax(),
+                usual.handshake(),
+                Duration.ofMillis(400),
+                usual.backoffMin(),
+                usual.backoffMax(),
+                usual.keepAlive(),
+                usual.keepAliveTimeout());
+        TestPeers a = TestPeers.start("test", "a", addresses, threads, options, (_, _) -> 300_000_000);
+        started.add(a);
+        start("test", "b");
+        CompletableFuture<Object> answered = new CompletableFuture<>();
+
+        eventually("a call outlasts the peer's delay", () -> {
+            var _ = call(a, "b", PING, 50);
+            var _ = call(a, "b", PING, 60_000).thenAccept(answered::complete);
+            return answered.isDone();
+        });
+    }
+
     @Test
     void aCallWithoutReplyTimesOutOnce() throws Exception {
         TestPeers a = start("test", "a");
