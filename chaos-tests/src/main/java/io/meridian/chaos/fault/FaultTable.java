@@ -56,6 +56,7 @@ public final class FaultTable {
     /** Adds the faults that are too slow for every test run. Loop devices exclude the full-disk faults. */
     public static List<Fault> extended(Cluster cluster, Optional<Devices> devices) {
         List<Fault> faults = new ArrayList<>(of(cluster));
+        faults.add(new Starvation());
         if (!cluster.layout().learners().isEmpty()) {
             faults.add(new Distance());
         }
