@@ -227,6 +227,26 @@ class DispatchFailoverIT {
     }
 
     @Test
+    void nodeWithoutAMajorityAbortsItsFifoRequestsFirst() throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
+                Backlog backlog = backlogIn(cluster)) {
+            backlog.publish(FIRST, 1, 1);
+            QueueClient.of(cluster, FIRST, backlog.tenant())
+                    .post("/v2/enqueue/fifo/" + backlog.receiver().url("/"), "1")
+                    .ok();
+            backlog.receiver().await(2);
+            String leader = backlog.awaitLeader().node();
+            DispatchStats stats = statsOf(cluster, leader);
+
+            cluster.kill(cluster.plan().nodes().stream()
+                    .filter(node -> !node.equals(leader))
+                    .toArray(String[]::new));
+
+            Await.until("one request is aborted", () -> stats.abandonedLeases() == 1 && stats.inFlight() == 1);
+        }
+    }
+
+    @Test
     void nodeWithoutAMajorityAbortsItsRequestsAndKeepsItsResults() throws StartException {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
                 Backlog backlog = backlogIn(cluster)) {

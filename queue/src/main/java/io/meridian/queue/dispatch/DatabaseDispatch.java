@@ -119,7 +119,11 @@ final class DatabaseDispatch implements GroupOutbox.Source {
             node.stats.abandonedLeases.incrementAndGet();
             requests.abortAll();
         }
-        if (lease.isFifoEnding()) {
+        if (requests.hasRunningFifo() && lease.abandonFifoIfEnding()) {
+            LOG.warn(
+                    "database {}: aborting its FIFO deliveries, because their lease cannot be renewed",
+                    database.name());
+            node.stats.abandonedLeases.incrementAndGet();
             requests.abortFifo();
         }
         requests.failSlowBodiesIfInTheWay();

@@ -24,11 +24,13 @@ final class LeaseTimer {
 
     private boolean isInDoubt;
     private boolean isAbandoned;
+    private boolean isFifoAbandoned;
 
     /** @param isReconciled whether the Sync listed all claims that the dispatcher holds */
     void renewed(long sentNanos, boolean isReconciled) {
         renewedNanos = sentNanos;
         isAbandoned = false;
+        isFifoAbandoned = false;
         if (isReconciled) {
             reconciledNanos = sentNanos;
             isInDoubt = false;
@@ -66,6 +68,13 @@ final class LeaseTimer {
     boolean abandonIfEnding() {
         boolean isFirst = !isAbandoned && isEnding();
         isAbandoned |= isFirst;
+        return isFirst;
+    }
+
+    /** The same for the shorter lease. */
+    boolean abandonFifoIfEnding() {
+        boolean isFirst = !isFifoAbandoned && isFifoEnding();
+        isFifoAbandoned |= isFirst;
         return isFirst;
     }
 }
