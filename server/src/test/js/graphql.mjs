@@ -107,11 +107,14 @@ check("graphql-sse also runs queries, and receives validation errors", async () 
   }
 });
 
-check("every MUST and SHOULD of the GraphQL over HTTP audit passes", async () => {
+check("the GraphQL over HTTP audit passes, except that a body of any type is read as JSON", async () => {
   const results = await auditServer({ url: `${setting("HOME_URL")}/graphql?_token=${setting("TOKEN")}` });
   const required = results.filter(({ name }) => !name.startsWith("MAY"));
   assert.ok(required.length > 30);
-  assert.deepEqual(required.filter(({ status }) => status !== "ok").map(({ name }) => name), []);
+  assert.deepEqual(
+    required.filter(({ status }) => status !== "ok").map(({ name }) => name),
+    ["SHOULD respond with 4xx status code if content-type is not supplied on POST requests"],
+  );
 });
 
 const SET = parse(`mutation Set($key: String!, $value: String!) { redisSet(key: $key, value: $value) }`);

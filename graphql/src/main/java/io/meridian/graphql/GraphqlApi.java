@@ -18,7 +18,6 @@ import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.router.local.LongReads;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -44,8 +43,6 @@ public final class GraphqlApi implements Dialect {
     // The request budget counts only the body, so reusing a variable must not make the commands much larger than that.
     private static final long EXPANSION_FACTOR = 4;
     private static final long EXPANSION_BYTES = 256 * 1024;
-
-    private static final String TEXT = "text/plain";
 
     private final CommandTable commands;
     private final RestLimits limits;
@@ -74,16 +71,6 @@ public final class GraphqlApi implements Dialect {
                     new Translation.Refused(response.withHeaders(Map.of("allow", "GET, POST, OPTIONS"))));
         }
         Envelope envelope = Envelope.acceptedBy(request.headers());
-        // This is what fetch() sends by default. Any other type is read as JSON, such as the default of curl -d.
-        if (isPost
-                && request.headers()
-                        .get(HttpHeaderNames.CONTENT_TYPE, "")
-                        .regionMatches(true, 0, TEXT, 0, TEXT.length())) {
-            return CompletableFuture.completedFuture(new Translation.Refused(ErrorWriter.response(
-                    envelope,
-                    HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
-                    "ERR send the body with Content-Type: application/json")));
-        }
         try {
             return translate(request, envelope);
         } catch (InvalidRequestException | CommandException failure) {

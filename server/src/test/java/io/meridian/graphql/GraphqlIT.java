@@ -133,7 +133,13 @@ final class GraphqlIT {
         assertThat(http.post("/graphql", "{}").status()).isEqualTo(401);
         assertThat(http.delete("/graphql?_token=" + LocalCluster.token("us")).status())
                 .isEqualTo(405);
-        graphql.with("Content-Type", "text/plain").run("{ redisPing }").isRefused(415, "ERR", "application/json");
+        // This is what fetch() sends by default.
+        assertThat(graphql.with("Content-Type", "text/plain")
+                        .run("{ redisPing }")
+                        .json()
+                        .at("/data/redisPing")
+                        .asText())
+                .isEqualTo("PONG");
     }
 
     private ManagementClient.Answer get(String... parameters) {
