@@ -62,6 +62,7 @@ final class LiveCatalogTest {
 
     private final class Client extends SilentConnection {
         final List<Reply> replies = new ArrayList<>();
+        final List<Reply> pushes = new ArrayList<>();
         final RouterSession session;
         boolean isClosed;
 
@@ -84,6 +85,11 @@ final class LiveCatalogTest {
             replies.clear();
             assertThat(offer(line)).as(line).isTrue();
             return replies.getFirst();
+        }
+
+        @Override
+        public void push(Reply message) {
+            pushes.add(message);
         }
 
         @Override
@@ -129,6 +135,25 @@ final class LiveCatalogTest {
             }
         }
         assertThat(new Client().call("AUTH default_ro " + token(SHOP, 0))).isEqualTo(RouterErrors.WRONG_PASS);
+    }
+
+    @Test
+    void readOnlyTokenIsToldOnlyOfKeysThatItNames() {
+        Client owner = client(token(SHOP, 0));
+        Client reader = client(readOnlyToken(SHOP));
+        assertThat(reader.call("CLIENT TRACKING ON BCAST").toString()).contains("NOPERM");
+        router.sessions().setNotificationFilter(SHOP, "KEA");
+        Client trusted = client(token(SHOP, 0));
+        for (Client each : List.of(reader, trusted)) {
+            each.offer("SUBSCRIBE __keyevent@0__:set __keyspace@0__:known");
+            each.offer("PSUBSCRIBE __keyspace@0__:* *");
+            each.pushes.clear();
+        }
+
+        List.of("SET secret v", "SET known v", "PUBLISH news hello").forEach(owner::call);
+
+        assertThat(trusted.pushes.toString()).contains("secret");
+        assertThat(reader.pushes.toString()).doesNotContain("secret").contains("__keyspace@0__:known", "hello");
     }
 
     @Test

@@ -16,6 +16,9 @@ public record User(
     /** The user of a created database that may read its queue, and nothing else. */
     public static final String QUEUE_READER = "queue_ro";
 
+    /** The name of the user of a created database's read-only token. */
+    public static final String READER = "default_ro";
+
     public User {
         if (!Names.isUserName(name)) {
             throw new IllegalArgumentException("'" + name + "' is not " + Names.USER_EXPECTED);

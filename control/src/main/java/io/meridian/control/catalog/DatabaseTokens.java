@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 public record DatabaseTokens(Map<String, String> byUser) {
     /** The name of a created database's read-only user, as at Upstash. */
-    public static final String READ_ONLY_USER = "default_ro";
+    public static final String READ_ONLY_USER = User.READER;
 
     public DatabaseTokens {
         byUser = Map.copyOf(byUser);

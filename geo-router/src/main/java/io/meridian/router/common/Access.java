@@ -7,6 +7,7 @@ import io.meridian.engine.entry.Caller;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.KafkaCredentialRecord;
 import java.util.Optional;
@@ -54,6 +55,11 @@ public record Access(
     /** Whether neither the database nor its users have changed since the lookup; cheap enough for every command. */
     public boolean isCurrent() {
         return version.seen >= 0 && version.latest.get() == version.seen;
+    }
+
+    /** Whether this is a created database's read-only token. Anybody may have it, so it must learn no key's name. */
+    public boolean isPublic() {
+        return definition.isCreated() && user.equals(User.READER) && !isReadOnlyKey;
     }
 
     /** This access for a read-only API key, which has other permissions than its user. */

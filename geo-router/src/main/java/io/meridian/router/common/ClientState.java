@@ -21,6 +21,7 @@ public final class ClientState implements Session.Client {
     private volatile Optional<String> database = Optional.empty();
     private volatile int databaseId = NO_DATABASE;
     private volatile boolean isManaged;
+    private volatile boolean isPublic;
     private volatile String level = "";
     private volatile String name = "";
     private volatile String libraryName = "";
@@ -113,6 +114,7 @@ public final class ClientState implements Session.Client {
         database = access.map(Access::database);
         databaseId = access.map(Access::databaseId).orElse(NO_DATABASE);
         isManaged = access.isPresent() && access.get().definition().isManaged();
+        isPublic = access.isPresent() && access.get().isPublic();
     }
 
     public void level(String text) {
@@ -328,5 +330,10 @@ public final class ClientState implements Session.Client {
 
     private static void field(StringBuilder line, String name, Object value) {
         line.append(' ').append(name).append('=').append(value);
+    }
+
+    /** See {@link Access#isPublic}. */
+    public boolean isPublic() {
+        return isPublic;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.pubsub;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
@@ -215,7 +216,18 @@ final class MessageDelivery {
         items.add(new Reply.Bulk(message.channel()));
         items.add(new Reply.Bulk(message.content()));
         Reply.Push push = new Reply.Push(items);
+        boolean isByPattern = prefix.length > 1;
         // Iterate over a copy: a push may disconnect a slow client, which removes it from the set.
-        List.copyOf(to).forEach(session -> session.push(push));
+        for (Subscriptions session : List.copyOf(to)) {
+            if (!session.isPublic() || !revealsKey(message.channel(), isByPattern)) {
+                session.push(push);
+            }
+        }
+    }
+
+    /** Whether a message is a keyspace notification about a key that the subscriber has not named. */
+    private static boolean revealsKey(Bytes channel, boolean isByPattern) {
+        String name = channel.toString();
+        return name.startsWith("__keyevent@") || (isByPattern && name.startsWith("__keyspace@"));
     }
 }

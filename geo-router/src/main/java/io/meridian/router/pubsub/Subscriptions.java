@@ -72,6 +72,10 @@ public final class Subscriptions implements Session.PubSub {
         return version;
     }
 
+    boolean isPublic() {
+        return clientState.isPublic();
+    }
+
     void push(Reply.Push message) {
         connection.push(message);
     }

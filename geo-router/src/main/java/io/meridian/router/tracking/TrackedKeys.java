@@ -108,6 +108,10 @@ public final class TrackedKeys implements Session.Tracking {
             return;
         }
         if (wanted.mode() == Mode.BROADCAST) {
+            if (clientState.isPublic()) {
+                throw new CommandException(
+                        "NOPERM the read-only token may not use BCAST, which shows the names of keys");
+            }
             routing.newest().routes().forEach(GroupRoute::requireApplying);
         }
         List<Bytes> added = wanted.prefixes().stream()

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.session;
 
-import io.meridian.control.catalog.DatabaseTokens;
 import io.meridian.engine.Args;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Permissions;
@@ -21,14 +20,14 @@ import io.meridian.router.common.Access;
 record KeyRights(Permissions permissions, CommandTable commands, boolean isPublic, boolean readsTopics)
         implements TopicRights {
     static KeyRights of(Access access, CommandTable commands) {
-        boolean isPublic = isPublic(access);
+        boolean isPublic = access.isPublic();
         return new KeyRights(
                 access.permissions(), commands, isPublic, !isPublic || grantOf(access) != ReadOnlyTopics.NO_TOPICS);
     }
 
     /** Whether change feeds are hidden from the user: they show the names of keys, which it may not list. */
     static boolean hidesFeeds(Access access) {
-        return isPublic(access) && grantOf(access) != ReadOnlyTopics.ALL_TOPICS;
+        return access.isPublic() && grantOf(access) != ReadOnlyTopics.ALL_TOPICS;
     }
 
     private static ReadOnlyTopics grantOf(Access access) {
@@ -36,12 +35,6 @@ record KeyRights(Permissions permissions, CommandTable commands, boolean isPubli
                 .record()
                 .map(DatabaseRecord::getReadOnlyTopics)
                 .orElse(ReadOnlyTopics.ORDINARY);
-    }
-
-    private static boolean isPublic(Access access) {
-        return access.definition().isCreated()
-                && access.user().equals(DatabaseTokens.READ_ONLY_USER)
-                && !access.isReadOnlyKey();
     }
 
     @Override
