@@ -19,6 +19,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a new leader, a move, a shutdown and a crash deliver twice. */
 @Tag("long")
@@ -226,9 +228,10 @@ class DispatchFailoverIT {
         }
     }
 
-    @Test
-    void nodeWithoutAMajorityAbortsItsFifoRequestsFirst() throws StartException {
-        try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
+    @ParameterizedTest
+    @CsvSource({"3, 0", "4, 1"})
+    void nodeWithoutAMajorityAbortsItsFifoRequestsFirstFromLevel4(int level, int outlasting) throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(PLAN.with("raft: {level-max: " + level + "}"), folder);
                 Backlog backlog = backlogIn(cluster)) {
             backlog.publish(FIRST, 1, 1);
             QueueClient.of(cluster, FIRST, backlog.tenant())
@@ -242,7 +245,9 @@ class DispatchFailoverIT {
                     .filter(node -> !node.equals(leader))
                     .toArray(String[]::new));
 
-            Await.until("one request is aborted", () -> stats.abandonedLeases() == 1 && stats.inFlight() == 1);
+            Await.until(
+                    "the first abort leaves " + outlasting + " requests",
+                    () -> stats.abandonedLeases() == 1 && stats.inFlight() == outlasting);
         }
     }
 

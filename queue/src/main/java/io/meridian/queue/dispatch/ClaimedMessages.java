@@ -29,8 +29,11 @@ record ClaimedMessages(Optional<SigningKeys> keys, List<Sendable> sendable, List
     private static final Logger LOG = LoggerFactory.getLogger(ClaimedMessages.class);
     private static final long UNREADABLE_RETRY_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    /** @param lateMillis how long ago the message was due */
-    record Sendable(Delivery delivery, long lateMillis) {}
+    /**
+     * @param lateMillis how long ago the message was due
+     * @param hasFifoLease whether its claim is under the shorter lease
+     */
+    record Sendable(Delivery delivery, long lateMillis, boolean hasFifoLease) {}
 
     /** Reads under the group's lock; empty if the database cannot be read, as when it has just moved. */
     static Optional<ClaimedMessages> read(Replica replica, int database, List<Claim> claims) {
@@ -44,7 +47,7 @@ record ClaimedMessages(Optional<SigningKeys> keys, List<Sendable> sendable, List
             try {
                 Delivery.of(queue, claim)
                         .ifPresentOrElse(
-                                delivery -> sendable.add(new Sendable(delivery, lateMillis(queue, claim))),
+                                delivery -> sendable.add(sendableOf(queue, delivery)),
                                 () -> unsendable.add(Attempt.returned(claim, 0)));
             } catch (RuntimeException bug) {
                 // This uses a retry, so that the message ends as a dead letter and is not claimed forever.
@@ -55,6 +58,11 @@ record ClaimedMessages(Optional<SigningKeys> keys, List<Sendable> sendable, List
             }
         }
         return new ClaimedMessages(new SigningKeyOperations.ReadSigningKeys().run(queue), sendable, unsendable);
+    }
+
+    private static Sendable sendableOf(QueueState queue, Delivery delivery) {
+        boolean isFifo = !delivery.message().spec().queue().isEmpty();
+        return new Sendable(delivery, lateMillis(queue, delivery.claim()), isFifo && queue.isAtLevel4());
     }
 
     private static long lateMillis(QueueState queue, Claim claim) {

@@ -388,12 +388,11 @@ final class DatabaseDispatch implements GroupOutbox.Source {
                 if (isStale(delivery, ageMillis)) {
                     hadStaleClaims = true;
                     requests.addUnsent(Attempt.returned(delivery.claim(), 0));
-                } else if (lease.isFifoEnding()
-                        && !delivery.message().spec().queue().isEmpty()) {
+                } else if (next.hasFifoLease() && lease.isFifoEnding()) {
                     requests.addUnsent(Attempt.returned(delivery.claim(), 0));
                 } else {
                     node.stats.lateness().add(TimeUnit.MILLISECONDS.toNanos(next.lateMillis()));
-                    requests.add(delivery, node.sender.send(database.name(), delivery, keys, policy));
+                    requests.add(next, node.sender.send(database.name(), delivery, keys, policy));
                 }
             }
         }

@@ -41,15 +41,15 @@ final class Requests {
         /** How much of the body a callback's message may copy. */
         final long copiedBytes;
 
-        final boolean isFifo;
+        final boolean hasFifoLease;
         final long startNanos = System.nanoTime();
 
         /** The body's bytes in the database's share, until the body has been written. */
         long chargedBytes;
 
-        Running(Delivery delivery, PendingAttempt pending) {
+        Running(Delivery delivery, boolean hasFifoLease, PendingAttempt pending) {
             this.pending = pending;
-            this.isFifo = !delivery.message().spec().queue().isEmpty();
+            this.hasFifoLease = hasFifoLease;
             this.copiedBytes = delivery.message().spec().hasFollowUp() ? delivery.bodyBytes() : 0;
             this.chargedBytes = delivery.chargedBytes();
         }
@@ -70,8 +70,9 @@ final class Requests {
     }
 
     /** Follows a request that has just been started. */
-    void add(Delivery delivery, PendingAttempt pending) {
-        Running request = new Running(delivery, pending);
+    void add(ClaimedMessages.Sendable message, PendingAttempt pending) {
+        Delivery delivery = message.delivery();
+        Running request = new Running(delivery, message.hasFifoLease(), pending);
         running.put(delivery.claim(), request);
         share.acquire(1, request.chargedBytes);
         stats.inFlight.incrementAndGet();
@@ -124,7 +125,7 @@ final class Requests {
     }
 
     boolean hasRunningFifo() {
-        return running.values().stream().anyMatch(request -> request.isFifo);
+        return running.values().stream().anyMatch(request -> request.hasFifoLease);
     }
 
     boolean isEmpty() {
@@ -203,7 +204,7 @@ final class Requests {
     }
 
     void abortFifo() {
-        running.values().stream().filter(request -> request.isFifo).forEach(request -> request.pending.abort());
+        running.values().stream().filter(request -> request.hasFifoLease).forEach(request -> request.pending.abort());
     }
 
     void abortAll() {
