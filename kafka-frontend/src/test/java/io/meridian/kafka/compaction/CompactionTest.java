@@ -256,8 +256,8 @@ final class CompactionTest {
     @Test
     void turningCompactionOffStopsARunAtOnce() {
         TestPartition partition = dirtyPartition();
-        ConfigureTopic off =
-                new ConfigureTopic(TOPIC, ConfigOverrides.NONE, ConfigOverrides.NONE, TestPartition.config(TINY, null));
+        ConfigureTopic off = new ConfigureTopic(
+                TOPIC, partition.topics.settingsOf(TOPIC), ConfigOverrides.NONE, TestPartition.config(TINY, null));
         beforeFirstSwap(partition, () -> partition.topics.run(off));
         assertThatThrownBy(() -> partition.pass(SECOND)).hasMessageStartingWith("PRODUCER_FENCED");
 

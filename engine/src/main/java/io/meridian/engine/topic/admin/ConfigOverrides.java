@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.admin;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.topic.TopicExtension;
@@ -33,10 +34,11 @@ public record ConfigOverrides(List<Entry> entries) {
     public record Entry(String name, String value) {}
 
     static ConfigOverrides of(TopicState state, Topic topic) {
-        return state.tables()
-                .find(TABLE, Key.of(topic.number()))
-                .orElse(NONE)
-                .orElse(of(TopicDefaults.of(topic.config())));
+        ConfigOverrides stored =
+                state.tables().find(TABLE, Key.of(topic.number())).orElse(NONE);
+        return state.featureLevel() < FeatureLevels.LEVEL_4
+                ? stored
+                : stored.orElse(of(TopicDefaults.of(topic.config())));
     }
 
     /** The operator's defaults as settings. A topic keeps those that it was created with as its own. */

@@ -4,6 +4,8 @@ package io.meridian.engine.family.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.testing.RedisCli;
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.admin.AdminOperations.ConfigureTopic;
@@ -16,6 +18,7 @@ import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
+import io.meridian.engine.topic.model.TopicDefaults;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
 import java.util.List;
@@ -53,6 +56,18 @@ class AdminOperationsTest {
 
         assertThat(topics.run(ReadTopics.ALL).topics()).containsExactly(topic);
         assertThat(topics.run(new GrowTopic("a", 4, false)).partitions()).isEqualTo(4);
+    }
+
+    @Test
+    void belowLevel4OnlyTheStoredSettingsAreExpected() {
+        TestTopics old = new TestTopics(RedisCli.atLevel(FeatureLevels.LEVEL_3));
+        var _ = old.create("a", 1);
+        TopicConfig brief = new TopicDefaults(1_000, 1_000).config();
+
+        for (TopicConfig config : List.of(brief, TopicConfig.DEFAULT)) {
+            assertThat(old.run(new ConfigureTopic("a", ConfigOverrides.NONE, ConfigOverrides.NONE, config)))
+                    .isEmpty();
+        }
     }
 
     @Test

@@ -135,7 +135,7 @@ class MaintainTest {
         assertThat(pass(DAY)).containsOnly(0);
 
         var _ = topics.run(
-                new ConfigureTopic("t", ConfigOverrides.NONE, ConfigOverrides.NONE, config(HOUR, UNLIMITED, DAY)));
+                new ConfigureTopic("t", topics.settingsOf("t"), ConfigOverrides.NONE, config(HOUR, UNLIMITED, DAY)));
 
         assertThat(pass(0)).hasSizeGreaterThan(2);
         assertThat(topics.state().totals().segments()).isZero();

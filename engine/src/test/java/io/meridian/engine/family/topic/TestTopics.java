@@ -12,8 +12,11 @@ import io.meridian.engine.testing.RedisCli;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.engine.topic.PartitionLog;
+import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
+import io.meridian.engine.topic.admin.AdminOperations.ReadSettings;
+import io.meridian.engine.topic.admin.ConfigOverrides;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
@@ -74,6 +77,11 @@ public final class TestTopics {
 
     public Topic create(String name, int partitions) {
         return run(new EnsureTopic(name, partitions));
+    }
+
+    /** A topic's current settings, which a change must name. */
+    public ConfigOverrides settingsOf(String name) {
+        return run(new ReadSettings(ReadTopics.named(List.of(name)))).getFirst().settings();
     }
 
     public PartitionLog log(String topic, int partition) {
