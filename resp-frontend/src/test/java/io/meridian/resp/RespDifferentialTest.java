@@ -246,7 +246,9 @@ class RespDifferentialTest {
         for (String transcript : transcripts) {
             String bytes = transcript.replace("TOKEN", SingleNode.TOKEN);
             String expected = answer(redis.address(), bytes);
-            String actual = answer(ours.server().address(), bytes);
+            // Unlike Redis, Meridian names the limit that oversized input exceeds.
+            String actual = answer(ours.server().address(), bytes)
+                    .replaceAll("(-ERR Protocol error: [a-z ]+)\\. Limit: [^\r]+", "$1");
             if (!expected.equals(actual)) {
                 String shown = bytes.substring(0, Math.min(200, bytes.length()));
                 differences.add(
