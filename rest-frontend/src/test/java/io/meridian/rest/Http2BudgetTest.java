@@ -160,8 +160,12 @@ class Http2BudgetTest {
             Arrays.setAll(streams, i -> slow.open("GET", "/livez?late", WHOLE));
             RestFixture.eventually("asked", () -> rest.lateReports() == streams.length);
             rest.sendLateReports();
+            RestFixture.eventually("the budget is used", () -> {
+                slow.roundTrips();
+                return slow.startedResponses() >= 16;
+            });
             slow.roundTrips();
-            assertThat(slow.startedResponses()).isBetween(16L, 30L);
+            assertThat(slow.startedResponses()).isLessThanOrEqualTo(30);
 
             slow.grantWindow(streams);
             for (int stream : streams) {
