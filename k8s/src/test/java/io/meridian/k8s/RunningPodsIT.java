@@ -158,6 +158,8 @@ class RunningPodsIT {
                         .filter(name -> !name.startsWith("meridian_wan_"))
                         // These have series only once Kafka clients have come; TopicUsageIT checks their names.
                         .filter(name -> !KAFKA_CLIENTS.matcher(name).find())
+                        // This one has series only while a database is at its share; FullNodeIT checks its name.
+                        .filter(name -> !name.equals("meridian_memory_share_reached_bytes"))
                         .filter(name -> !metrics.contains("# TYPE " + name + " ")))
                 .isEmpty();
     }
