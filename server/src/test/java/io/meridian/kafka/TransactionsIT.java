@@ -22,7 +22,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.errors.UnknownProducerIdException;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -305,16 +304,12 @@ class TransactionsIT {
 
     @Test
     @Tag("long")
-    void aProducerThatHasNotNoticedTheTimeoutGetsItsEpochWithTheNextAbort() throws Exception {
+    void aProducerThatAbortsWithoutNoticingTheTimeoutGoesOn() throws Exception {
         try (KafkaProducer<String, String> stalled = begin(kafka.clients().with("transaction.timeout.ms", 3_000));
                 KafkaProducer<String, String> plain = kafka.clients().producer()) {
             send(stalled, 0, "lost");
             send(plain, 0, "plain");
             Await.until("the transaction times out", () -> !committed().isEmpty());
-            stalled.abortTransaction();
-
-            stalled.beginTransaction();
-            assertThatThrownBy(() -> send(stalled, 1, "refused")).hasCauseInstanceOf(UnknownProducerIdException.class);
             stalled.abortTransaction();
 
             stalled.beginTransaction();

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The owner of a transactional id, and the state of its latest transaction.
  *
- * @param number identifies the transaction within the database while it is open, and is 0 otherwise
+ * @param number identifies the transaction within the database while it is open or {@link #hasTimedOut}, else 0
  * @param dueMillis when the transaction times out if it is open, and otherwise when the id expires
  * @param bytes what the partitions and offsets of an open transaction count as
  */
@@ -33,6 +33,11 @@ public record Transaction(Owner owner, Status status, long number, long dueMilli
 
     public boolean isOpen() {
         return status == Status.OPEN;
+    }
+
+    /** Whether a timeout has aborted it, and its producer has neither aborted it too nor asked for the new epoch. */
+    public boolean hasTimedOut() {
+        return status == Status.ABORTED && number != 0;
     }
 
     public long producerId() {

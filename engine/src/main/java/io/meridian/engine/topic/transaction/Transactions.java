@@ -67,6 +67,9 @@ final class Transactions {
         }
         Owner owner = known.owner();
         if (current.isPresent() && current.equals(owner.previous()) && isOfThisLeaderEpoch(owner)) {
+            if (known.hasTimedOut()) {
+                saveIdle(id, owner, Status.ABORTED);
+            }
             return owner.producer();
         }
         if (current.isPresent() && !current.get().equals(owner.producer())) {
@@ -122,7 +125,7 @@ final class Transactions {
     }
 
     void addPartitions(String id, ProducerEpoch producer, List<PartitionLog> logs) {
-        if (hasTimedOut(id, producer)) {
+        if (timedOut(id, producer).isPresent()) {
             // Unlike PRODUCER_FENCED, it makes the producer abort and ask for its new epoch (KIP-360).
             throw TopicError.UNKNOWN_PRODUCER_ID.because("the producer's last transaction has timed out");
         }
@@ -163,21 +166,34 @@ final class Transactions {
 
     /** Returns whether the transaction was open. Repeating its outcome is not an error. */
     boolean end(String id, ProducerEpoch producer, long number, boolean isCommit) {
-        if (!isCommit && hasTimedOut(id, producer)) {
+        Transaction late = isCommit ? null : timedOut(id, producer).orElse(null);
+        if (late != null) {
+            requireNumber(late, number);
+            // The producer now knows that the transaction is over. This response cannot give it the new epoch, so it
+            // keeps its own, as after any abort.
+            Owner owner = late.owner();
+            saveIdle(
+                    id,
+                    new Owner(producer, Optional.empty(), owner.leaderEpoch(), owner.timeoutMillis()),
+                    Status.ABORTED);
             return false;
         }
         Transaction known = ownedBy(id, producer);
         Status outcome = isCommit ? Status.COMMITTED : Status.ABORTED;
         if (known.isOpen()) {
-            if (known.number() != number) {
-                throw TopicError.CONCURRENT_TRANSACTIONS.because("the request may be meant for an earlier transaction");
-            }
+            requireNumber(known, number);
             finish(producer, isCommit);
             saveIdle(id, known.owner(), outcome);
         } else if (known.status() != outcome) {
             throw TopicError.INVALID_TXN_STATE.because("the producer has no open transaction");
         }
         return known.isOpen();
+    }
+
+    private static void requireNumber(Transaction known, long number) {
+        if (known.number() != number) {
+            throw TopicError.CONCURRENT_TRANSACTIONS.because("the request may be meant for an earlier transaction");
+        }
     }
 
     private void finish(ProducerEpoch producer, boolean isCommit) {
@@ -205,20 +221,19 @@ final class Transactions {
         Owner owner = late.owner();
         if (state.featureLevel() >= FeatureLevels.LEVEL_4 && isOfThisLeaderEpoch(owner)) {
             var _ = fence(id, late, Optional.of(owner.producer()), owner.timeoutMillis());
-            saveIdle(id, ids.find(id).orElseThrow().owner(), Status.ABORTED);
+            Transaction fenced = ids.find(id).orElseThrow();
+            ids.save(id, new Transaction(fenced.owner(), Status.ABORTED, late.number(), fenced.dueMillis(), 0));
         } else {
             var _ = fence(id, late, Optional.empty(), owner.timeoutMillis());
         }
     }
 
-    /** Whether a timeout has replaced this epoch, and no other producer has taken the id since. */
-    private boolean hasTimedOut(String id, ProducerEpoch producer) {
-        return state.featureLevel() >= FeatureLevels.LEVEL_4
-                && ids.find(id)
-                        .filter(known -> known.status() == Status.ABORTED
-                                && known.owner().previous().equals(Optional.of(producer))
-                                && isOfThisLeaderEpoch(known.owner()))
-                        .isPresent();
+    /** The transaction whose timeout has replaced this epoch, unless the producer has recovered or has a successor. */
+    private Optional<Transaction> timedOut(String id, ProducerEpoch producer) {
+        return ids.find(id)
+                .filter(known -> known.hasTimedOut()
+                        && known.owner().previous().equals(Optional.of(producer))
+                        && isOfThisLeaderEpoch(known.owner()));
     }
 
     private Transaction ownedBy(String id, ProducerEpoch producer) {

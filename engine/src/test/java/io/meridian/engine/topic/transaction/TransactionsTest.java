@@ -234,6 +234,43 @@ class TransactionsTest {
     }
 
     @Test
+    void aProducerThatAbortsAfterATimeoutKeepsItsEpoch() {
+        producer.send(0);
+        pass(TIMEOUT_MILLIS);
+
+        assertThat(List.of(producer.end(false), producer.end(false))).containsOnly(false);
+
+        producer.send(0);
+        assertThat(producer.end(true)).isTrue();
+        assertThat(read(0, 0).aborted()).hasSize(1);
+    }
+
+    @Test
+    void aLateAbortOfAnEarlierTransactionDoesNotHideATimeout() {
+        producer.send(0);
+        var _ = producer.end(false);
+        var repeated = new TransactionOperations.EndTransaction("p", producer.epoch, 0, false);
+        producer.send(0);
+        pass(TIMEOUT_MILLIS);
+
+        assertThatThrownBy(() -> topics.run(repeated)).hasMessageStartingWith("CONCURRENT_TRANSACTIONS");
+
+        assertThatThrownBy(() -> producer.add(1)).hasMessageStartingWith("UNKNOWN_PRODUCER_ID");
+    }
+
+    @Test
+    void aLateAbortDoesNotTakeBackTheEpochThatFollowedATimeout() {
+        producer.send(0);
+        pass(TIMEOUT_MILLIS);
+        ProducerEpoch next = topics.run(new InitTransactions("p", TIMEOUT_MILLIS, Optional.of(producer.epoch)));
+
+        assertThatThrownBy(() -> producer.end(false)).hasMessageStartingWith("PRODUCER_FENCED");
+
+        assertThat(topics.run(new TransactionOperations.BeginTransaction("p", next)))
+                .isPositive();
+    }
+
+    @Test
     void theTimeoutIsLimited() {
         int longest = (int) Transactions.LONG_TIMEOUT_MILLIS_MAX;
         assertThat(topics.run(new InitTransactions("q", longest, Optional.empty()))
