@@ -226,6 +226,12 @@
         <artifactId>metrics-core</artifactId>
         <version>2.2.0</version>
       </dependency>
+      <!-- RE2/J: Kafka's dialect of regular expressions, in the version that Kafka uses. -->
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>1.8</version>
+      </dependency>
       <!-- slf4j: the logging interface of every module. -->
       <dependency>
         <groupId>org.slf4j</groupId>

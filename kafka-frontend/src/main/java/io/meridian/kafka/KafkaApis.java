@@ -5,6 +5,7 @@ import io.meridian.kafka.admin.AbsentFeatureApis;
 import io.meridian.kafka.admin.AdminApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.cluster.Broker;
 import io.meridian.kafka.cluster.Brokers;
 import io.meridian.kafka.cluster.ClusterApis;
 import io.meridian.kafka.fetch.FetchApi;
@@ -13,6 +14,7 @@ import io.meridian.kafka.group.FindCoordinator;
 import io.meridian.kafka.group.GroupApis;
 import io.meridian.kafka.group.GroupRequests;
 import io.meridian.kafka.produce.ProduceApi;
+import io.meridian.kafka.transaction.AbortMarkers;
 import io.meridian.kafka.transaction.TransactionAdminApis;
 import io.meridian.kafka.transaction.TransactionApis;
 import java.util.ArrayList;
@@ -31,7 +33,10 @@ public final class KafkaApis {
 
         // The cluster and the administration of topics.
         apis.addAll(ClusterApis.of(node));
-        apis.addAll(AdminApis.of(node, call -> Brokers.of(node, call)::isReplicaOf));
+        apis.addAll(AdminApis.of(
+                node,
+                call -> Brokers.of(node, call)::isReplicaOf,
+                call -> Brokers.of(node, call).all().stream().map(Broker::id).toList()));
 
         // Consumer groups.
         apis.add(FindCoordinator.api(node));
@@ -39,8 +44,9 @@ public final class KafkaApis {
 
         // Producer ids and transactions.
         apis.addAll(TransactionApis.ALL);
-
         apis.addAll(TransactionAdminApis.of(node));
+        apis.add(AbortMarkers.API);
+
         // Features that Meridian does not have.
         apis.addAll(AbsentFeatureApis.ALL);
         return List.copyOf(apis);

@@ -92,7 +92,8 @@ class KafkaToolsIT {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(topic, 1, "k", "v")).get();
 
-            assertThat(run(TRANSACTIONS, "list")).containsPattern(id + "\\s.*Ongoing");
+            assertThat(run(TRANSACTIONS, "list --transactional-id-pattern tools-.*"))
+                    .containsPattern(id + "\\s.*Ongoing");
             assertThat(run(TRANSACTIONS, "describe --transactional-id " + id)).contains(topic + "-1");
             assertThat(run(TRANSACTIONS, "describe-producers --partition 1 --topic " + topic)
                             .strip())
@@ -104,6 +105,43 @@ class KafkaToolsIT {
 
             assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
         }
+    }
+
+    @Test
+    void anAbortInOnePartitionEndsTheWholeTransaction() throws Exception {
+        createTopic();
+        String id = KafkaFixture.unique("tools");
+        try (KafkaProducer<String, String> producer = kafka.clients()
+                .with("transactional.id", id)
+                .with("transaction.timeout.ms", 900_000)
+                .producer()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(topic, 0, "k", "lost")).get();
+            producer.send(new ProducerRecord<>(topic, 1, "k", "lost")).get();
+
+            run(TRANSACTIONS, "abort --partition 1 --start-offset 0 --topic " + topic);
+
+            assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
+        }
+        try (KafkaProducer<String, String> plain = kafka.clients().producer()) {
+            plain.send(new ProducerRecord<>(topic, 0, "k", "kept")).get();
+        }
+        assertThat(TransactionsIT.values(kafka.clients(), topic, "read_committed"))
+                .containsExactly("kept");
+    }
+
+    @Test
+    void theToolsOfAbsentFeaturesListNothingOrGiveTheReason() {
+        assertThat(run("ClientMetricsCommand", "--list")).doesNotContain("Unsupported");
+        assertThat(run(CONFIGS, "--describe --entity-type groups")).doesNotContain("sensitive");
+        assertThat(refusal("MetadataQuorumCommand", "describe --status")).contains("ClusterAuthorizationException");
+    }
+
+    private String refusal(String tool, String arguments) {
+        Program.Result result = start(KafkaJars.requireFetched(), tool, "", arguments);
+        assertThat(result.status()).as(result.output()).isNotZero();
+        return result.output();
     }
 
     @Test
@@ -128,15 +166,19 @@ class KafkaToolsIT {
 
     /** Returns the output of a tool that has succeeded. Some tools report a failure only in their output. */
     private String run(KafkaJars jars, String tool, String input, String arguments) {
-        Program.Result result = jars.run(
+        Program.Result result = start(jars, tool, input, arguments);
+        assertThat(result.status()).as(result.output()).isZero();
+        assertThat(result.output()).doesNotContain("Exception", "Error");
+        return result.output();
+    }
+
+    private Program.Result start(KafkaJars jars, String tool, String input, String arguments) {
+        return jars.run(
                 "org.apache.kafka.tools." + tool,
                 input,
                 Stream.concat(
                                 Stream.of("--bootstrap-server", kafka.clients().bootstrap()),
                                 Stream.of(arguments.split(" ", -1)))
                         .toArray(String[]::new));
-        assertThat(result.status()).as(result.output()).isZero();
-        assertThat(result.output()).doesNotContain("Exception", "Error");
-        return result.output();
     }
 }

@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The requests with which clients administer topics. */
@@ -23,7 +24,10 @@ public final class AdminApis {
     private AdminApis() {}
 
     /** Builds the APIs. {@code replicas} tells which partitions a request's broker is a replica of. */
-    public static List<KafkaApi> of(KafkaNode node, Function<KafkaCall, BiPredicate<Topic, Integer>> replicas) {
+    public static List<KafkaApi> of(
+            KafkaNode node,
+            Function<KafkaCall, BiPredicate<Topic, Integer>> replicas,
+            Function<KafkaCall, List<Integer>> brokerIds) {
         TopicRequests topics = new TopicRequests(node);
         ConfigRequests configs = new ConfigRequests(node);
         return List.of(
@@ -39,6 +43,12 @@ public final class AdminApis {
                         DescribeLogDirsRequestData.class,
                         (call, request) -> topics.describeLogDirs(call, request, replicas.apply(call))),
                 KafkaApi.of(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequestData.class, configs::describe),
+                KafkaApi.of(
+                        ApiKeys.LIST_CONFIG_RESOURCES,
+                        0,
+                        1,
+                        ListConfigResourcesRequestData.class,
+                        (call, request) -> configs.list(call, request, brokerIds.apply(call))),
                 KafkaApi.of(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequestData.class, configs::alter),
                 KafkaApi.of(
                         ApiKeys.INCREMENTAL_ALTER_CONFIGS,

@@ -28,11 +28,39 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the requests that describe and change the configs of topics and brokers. */
 record ConfigRequests(KafkaNode node) {
     private record Alteration(byte type, String name, Supplier<List<TopicConfigDefinitions.Change>> changes) {}
+
+    /** Version 0 can ask only for subscriptions to client metrics, of which there are none. */
+    ListConfigResourcesResponseData list(
+            KafkaCall call, ListConfigResourcesRequestData request, List<Integer> brokerIds) {
+        List<Byte> types = request.resourceTypes().isEmpty() && call.version() > 0
+                ? List.of(ConfigResource.Type.BROKER.id(), ConfigResource.Type.TOPIC.id())
+                : request.resourceTypes().stream().distinct().toList();
+        ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
+        for (byte type : types) {
+            Stream<String> names =
+                    switch (ConfigResource.Type.forId(type)) {
+                        case TOPIC ->
+                            TopicAdmin.of(node, call).settings(ReadTopics.ALL).stream()
+                                    .map(each -> each.topic().name());
+                        case BROKER -> brokerIds.stream().map(String::valueOf);
+                        case BROKER_LOGGER, CLIENT_METRICS, GROUP -> Stream.empty();
+                        case UNKNOWN -> throw Errors.UNSUPPORTED_VERSION.exception("unknown resource type " + type);
+                    };
+            names.forEach(name -> response.configResources()
+                    .add(new ListConfigResourcesResponseData.ConfigResource()
+                            .setResourceType(type)
+                            .setResourceName(name)));
+        }
+        return response;
+    }
 
     DescribeConfigsResponseData describe(KafkaCall call, DescribeConfigsRequestData request) {
         List<DescribeConfigsResource> resources =
@@ -59,7 +87,8 @@ record ConfigRequests(KafkaNode node) {
                     switch (ConfigResource.Type.forId(resource.resourceType())) {
                         case TOPIC -> ConfigEntries.ofTopic(settingsOf(call.session(), name, topics), hasSynonyms);
                         case BROKER -> entriesOfBroker(name, broker);
-                        default -> throw unsupportedType();
+                        case BROKER_LOGGER, CLIENT_METRICS, GROUP -> List.<DescribeConfigsResourceResult>of();
+                        case UNKNOWN -> throw unsupportedType();
                     });
         });
         return new DescribeConfigsResponseData()

@@ -22,7 +22,11 @@ import org.apache.kafka.common.requests.ApiError;
 public final class KafkaErrors {
     /** Requests whose clients fail on most errors, but try again after NOT_LEADER_OR_FOLLOWER. */
     private static final Set<ApiKeys> PARTITION_READS = EnumSet.of(
-            ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.DESCRIBE_PRODUCERS, ApiKeys.OFFSET_FOR_LEADER_EPOCH);
+            ApiKeys.FETCH,
+            ApiKeys.LIST_OFFSETS,
+            ApiKeys.DESCRIBE_PRODUCERS,
+            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+            ApiKeys.WRITE_TXN_MARKERS);
 
     /** Requests whose clients try again only after the errors of a coordinator. */
     private static final Set<ApiKeys> COORDINATOR_REQUESTS = EnumSet.of(

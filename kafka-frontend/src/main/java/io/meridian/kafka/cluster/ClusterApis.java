@@ -33,7 +33,7 @@ public final class ClusterApis {
         ClusterApis apis = new ClusterApis(node);
         return List.of(
                 KafkaApi.of(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, apis::metadata),
-                KafkaApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 1, DescribeClusterRequestData.class, apis::describeCluster));
+                KafkaApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, apis::describeCluster));
     }
 
     private MetadataResponseData metadata(KafkaCall call, MetadataRequestData request) {

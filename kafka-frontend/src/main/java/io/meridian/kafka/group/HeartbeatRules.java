@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.group;
 
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.meridian.kafka.api.RegexLimit;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -11,12 +9,6 @@ import org.apache.kafka.common.protocol.Errors;
 final class HeartbeatRules {
     private static final int JOIN_EPOCH = 0;
     private static final int STATIC_LEAVE_EPOCH = -2;
-
-    /** Of a regular expression with its counted repetitions written out, which is how RE2/J compiles it. */
-    private static final int REGEX_SIZE_MAX = 10_000;
-
-    /** A counted repetition, with the end of the group or quotation that it repeats, if it follows one. */
-    private static final Pattern REPETITION = Pattern.compile("(\\)|\\\\E)?\\{(\\d+)(?:,(\\d*))?\\}");
 
     private HeartbeatRules() {}
 
@@ -39,27 +31,10 @@ final class HeartbeatRules {
                     request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null,
                     "a joining member needs topics or a regular expression");
         }
-        if (request.subscribedTopicRegex() != null && isTooLarge(request.subscribedTopicRegex())) {
+        if (request.subscribedTopicRegex() != null && RegexLimit.isTooLarge(request.subscribedTopicRegex())) {
             throw Errors.INVALID_REGULAR_EXPRESSION.exception(
                     "the regular expression is too long, or repeats too much");
         }
-    }
-
-    /** Overestimates: it assumes that all repeated groups are nested, and that each spans the whole expression. */
-    static boolean isTooLarge(String regex) {
-        double ofGroups = 1;
-        double ofCharacters = 1;
-        Matcher repetition = REPETITION.matcher(regex);
-        while (regex.length() <= REGEX_SIZE_MAX && repetition.find()) {
-            String upper = Objects.requireNonNullElse(repetition.group(3), "");
-            double count = Math.max(1, Double.parseDouble(upper.isEmpty() ? repetition.group(2) : upper));
-            if (repetition.group(1) == null) {
-                ofCharacters += count;
-            } else {
-                ofGroups *= count;
-            }
-        }
-        return (regex.length() + ofCharacters) * ofGroups > REGEX_SIZE_MAX;
     }
 
     private static void require(boolean holds, String problem) {

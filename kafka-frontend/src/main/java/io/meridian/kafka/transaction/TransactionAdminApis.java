@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.transaction;
 
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import io.meridian.engine.topic.model.PartitionKey;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.Transaction;
@@ -14,12 +16,15 @@ import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.api.RegexLimit;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.cluster.Brokers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
@@ -51,6 +56,8 @@ public final class TransactionAdminApis {
     /** A request may name as many ids as a database may have. */
     private static final int IDS_MAX = 50_000;
 
+    private static final long MATCHING_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
     private static final int NONE = -1;
 
     private TransactionAdminApis() {}
@@ -60,7 +67,7 @@ public final class TransactionAdminApis {
                 KafkaApi.of(
                         ApiKeys.LIST_TRANSACTIONS,
                         0,
-                        1,
+                        2,
                         ListTransactionsRequestData.class,
                         (call, request) -> list(node, call, request)),
                 KafkaApi.of(
@@ -83,6 +90,7 @@ public final class TransactionAdminApis {
                 .setUnknownStateFilters(request.stateFilters().stream()
                         .filter(state -> !STATES.contains(state))
                         .toList());
+        Predicate<String> isWanted = idFilter(request.transactionalIdPattern());
         // Every broker reads them, so that during an election clients retry instead of finding none.
         List<Listed> all = call.session().readLinearizable(new ListTransactions());
         if (!Brokers.isCoordinator(node, call)) {
@@ -99,7 +107,8 @@ public final class TransactionAdminApis {
                     && (request.durationFilter() < 0
                             || (transaction.isOpen()
                                     && nowMillis - startMillisOf(transaction) > request.durationFilter()))
-                    && rights.mayTransact(listed.transactionalId())) {
+                    && rights.mayTransact(listed.transactionalId())
+                    && isWanted.test(listed.transactionalId())) {
                 response.transactionStates()
                         .add(new ListTransactionsResponseData.TransactionState()
                                 .setTransactionalId(listed.transactionalId())
@@ -108,6 +117,31 @@ public final class TransactionAdminApis {
             }
         }
         return response;
+    }
+
+    private static Predicate<String> idFilter(@Nullable String regex) {
+        if (regex == null || regex.isEmpty()) {
+            return _ -> true;
+        }
+        if (RegexLimit.isTooLarge(regex)) {
+            throw Errors.INVALID_REGULAR_EXPRESSION.exception();
+        }
+        Pattern pattern;
+        try {
+            pattern = Pattern.compile(regex);
+        } catch (PatternSyntaxException invalid) {
+            throw Errors.INVALID_REGULAR_EXPRESSION.exception(invalid.getMessage());
+        }
+        long[] spentNanos = {0};
+        return id -> {
+            if (spentNanos[0] > MATCHING_NANOS_MAX) {
+                throw Errors.POLICY_VIOLATION.exception("matching takes too long; use a simpler regular expression");
+            }
+            long start = System.nanoTime();
+            boolean matches = pattern.matches(id);
+            spentNanos[0] += System.nanoTime() - start;
+            return matches;
+        };
     }
 
     private static String stateOf(Transaction transaction) {

@@ -9,12 +9,15 @@ import static io.meridian.kafka.differential.Requests.createTopic;
 import static io.meridian.kafka.differential.Requests.fetch;
 import static io.meridian.kafka.differential.Requests.fetchOffsets;
 import static io.meridian.kafka.differential.Requests.produce;
+import static org.apache.kafka.common.protocol.ApiKeys.ADD_RAFT_VOTER;
 import static org.apache.kafka.common.protocol.ApiKeys.ALTER_CLIENT_QUOTAS;
 import static org.apache.kafka.common.protocol.ApiKeys.ALTER_CONFIGS;
 import static org.apache.kafka.common.protocol.ApiKeys.ALTER_PARTITION_REASSIGNMENTS;
+import static org.apache.kafka.common.protocol.ApiKeys.ALTER_REPLICA_LOG_DIRS;
 import static org.apache.kafka.common.protocol.ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
 import static org.apache.kafka.common.protocol.ApiKeys.API_VERSIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_ACLS;
+import static org.apache.kafka.common.protocol.ApiKeys.CREATE_DELEGATION_TOKEN;
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_PARTITIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_TOPICS;
 import static org.apache.kafka.common.protocol.ApiKeys.DELETE_ACLS;
@@ -23,14 +26,22 @@ import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_ACLS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CLIENT_QUOTAS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CLUSTER;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_DELEGATION_TOKEN;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_LOG_DIRS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_QUORUM;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS;
 import static org.apache.kafka.common.protocol.ApiKeys.ELECT_LEADERS;
+import static org.apache.kafka.common.protocol.ApiKeys.EXPIRE_DELEGATION_TOKEN;
 import static org.apache.kafka.common.protocol.ApiKeys.FIND_COORDINATOR;
 import static org.apache.kafka.common.protocol.ApiKeys.INCREMENTAL_ALTER_CONFIGS;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_CONFIG_RESOURCES;
 import static org.apache.kafka.common.protocol.ApiKeys.LIST_PARTITION_REASSIGNMENTS;
 import static org.apache.kafka.common.protocol.ApiKeys.METADATA;
-import static org.apache.kafka.common.protocol.ApiKeys.WRITE_TXN_MARKERS;
+import static org.apache.kafka.common.protocol.ApiKeys.REMOVE_RAFT_VOTER;
+import static org.apache.kafka.common.protocol.ApiKeys.RENEW_DELEGATION_TOKEN;
+import static org.apache.kafka.common.protocol.ApiKeys.UNREGISTER_BROKER;
+import static org.apache.kafka.common.protocol.ApiKeys.UNREGISTER_CONTROLLER;
+import static org.apache.kafka.common.protocol.ApiKeys.UPDATE_FEATURES;
 
 import io.meridian.kafka.differential.Requests.TestTopic;
 import java.util.List;
@@ -50,7 +61,18 @@ final class AdminScenarios {
             Scenario.of(
                     "absent features",
                     AdminScenarios::absentFeatures,
-                    WRITE_TXN_MARKERS,
+                    ALTER_REPLICA_LOG_DIRS,
+                    DESCRIBE_QUORUM,
+                    ADD_RAFT_VOTER,
+                    REMOVE_RAFT_VOTER,
+                    UNREGISTER_BROKER,
+                    UNREGISTER_CONTROLLER,
+                    UPDATE_FEATURES,
+                    CREATE_DELEGATION_TOKEN,
+                    RENEW_DELEGATION_TOKEN,
+                    EXPIRE_DELEGATION_TOKEN,
+                    DESCRIBE_DELEGATION_TOKEN,
+                    LIST_CONFIG_RESOURCES,
                     DESCRIBE_ACLS,
                     CREATE_ACLS,
                     DELETE_ACLS,
@@ -90,7 +112,23 @@ final class AdminScenarios {
                               host: '*', operation: 3, permissionType: 3}]}
                 """);
         both.send(LIST_PARTITION_REASSIGNMENTS, "{}");
-        both.send(WRITE_TXN_MARKERS, "{}");
+        both.send(LIST_CONFIG_RESOURCES, "{resourceTypes: [16]}");
+        both.send(LIST_CONFIG_RESOURCES, "{resourceTypes: [99]}");
+        both.send(ALTER_REPLICA_LOG_DIRS, "{}");
+        both.allowing(
+                Intended.NO_DELEGATION_TOKENS,
+                () -> Stream.of(
+                                CREATE_DELEGATION_TOKEN,
+                                RENEW_DELEGATION_TOKEN,
+                                EXPIRE_DELEGATION_TOKEN,
+                                DESCRIBE_DELEGATION_TOKEN)
+                        .forEach(api -> both.send(api, "{}")));
+        both.allowing(Intended.NO_CONTROLLER, () -> {
+            Stream.of(DESCRIBE_QUORUM, ADD_RAFT_VOTER, REMOVE_RAFT_VOTER, UPDATE_FEATURES)
+                    .forEach(api -> both.send(api, "{}"));
+            both.send(UNREGISTER_BROKER, "{brokerId: 77}");
+            both.send(UNREGISTER_CONTROLLER, "{controllerId: 77}");
+        });
         both.send(DESCRIBE_CLIENT_QUOTAS, "{}");
         both.allowing(
                 Intended.NO_CLUSTER_CHANGES,

@@ -152,6 +152,15 @@ enum Intended {
     /** No client may place replicas, set quotas, or manage users through Kafka's requests. */
     NO_CLUSTER_CHANGES(Scope.WHERE_ALLOWED, ".*errorCode: NONE \\| CLUSTER_AUTHORIZATION_FAILED"),
 
+    /** Kafka refuses these requests without SASL before it checks whether tokens are enabled. */
+    NO_DELEGATION_TOKENS(
+            Scope.WHERE_ALLOWED,
+            ".*errorCode: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED \\| DELEGATION_TOKEN_AUTH_DISABLED",
+            "(Renew|Expire)DelegationToken expiryTimestampMs: -1 \\| 0"),
+
+    /** There is no controller quorum, and a tenant may neither see nor change the nodes' Raft groups. */
+    NO_CONTROLLER(Scope.WHERE_ALLOWED, ".*errorCode: \\w+ \\| CLUSTER_AUTHORIZATION_FAILED"),
+
     /** A partition to which a transaction has written nothing gets no marker, because markers are free of quotas. */
     NO_MARKER_WITHOUT_RECORDS(Scope.WHERE_ALLOWED, "ListOffsets .*\\.offset: 1 \\| 0"),
     ;

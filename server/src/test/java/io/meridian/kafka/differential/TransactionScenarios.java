@@ -18,6 +18,7 @@ import static org.apache.kafka.common.protocol.ApiKeys.END_TXN;
 import static org.apache.kafka.common.protocol.ApiKeys.INIT_PRODUCER_ID;
 import static org.apache.kafka.common.protocol.ApiKeys.LIST_TRANSACTIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.TXN_OFFSET_COMMIT;
+import static org.apache.kafka.common.protocol.ApiKeys.WRITE_TXN_MARKERS;
 
 import io.meridian.kafka.differential.Requests.TestTopic;
 import java.util.List;
@@ -38,7 +39,8 @@ final class TransactionScenarios {
                     TransactionScenarios::inspecting,
                     LIST_TRANSACTIONS,
                     DESCRIBE_TRANSACTIONS,
-                    DESCRIBE_PRODUCERS));
+                    DESCRIBE_PRODUCERS),
+            Scenario.of("aborting as an administrator", TransactionScenarios::aborting, WRITE_TXN_MARKERS));
 
     private TransactionScenarios() {}
 
@@ -73,6 +75,15 @@ final class TransactionScenarios {
                     LIST_TRANSACTIONS,
                     "{producerIdFilters: [%s], stateFilters: ['Ongoing', 'Odd']}",
                     producer.producerId());
+            if (both.version(LIST_TRANSACTIONS) >= 2) {
+                for (String pattern : List.of(".*x", "x", "(", "")) {
+                    both.send(
+                            LIST_TRANSACTIONS,
+                            "{producerIdFilters: [%s], transactionalIdPattern: '%s'}",
+                            producer.producerId(),
+                            pattern);
+                }
+            }
             both.send(DESCRIBE_TRANSACTIONS, "{transactionalIds: ['~x', '~unknown']}");
             both.send(
                     DESCRIBE_PRODUCERS,
@@ -84,6 +95,23 @@ final class TransactionScenarios {
         inspect.run();
         producer.end(true);
         both.allowing(Intended.NO_HISTORY_OF_TRANSACTIONS, inspect);
+    }
+
+    private static void aborting(Brokers both) {
+        TestTopic topic = createTopic(both, "~t");
+        Transactor producer = Transactor.init(both, "~x");
+        producer.addPartitions(topic, "[0]");
+        producer.produce(topic, 0, 0);
+        both.send(WRITE_TXN_MARKERS, "{}");
+        for (int partition : List.of(2, 0)) {
+            both.send(
+                    WRITE_TXN_MARKERS,
+                    "{markers: [{producerId: %s, producerEpoch: %s, topics: [{name: '~t', partitionIndexes: [%d]}]}]}",
+                    producer.producerId(),
+                    producer.epoch(),
+                    partition);
+            listOffset(both, topic, 0, LATEST, READ_COMMITTED);
+        }
     }
 
     private static void outOfTurn(Brokers both) {
