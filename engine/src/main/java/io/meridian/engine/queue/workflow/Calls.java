@@ -73,7 +73,7 @@ final class Calls {
         }
     }
 
-    /** Gives a failed run's calls in flight, and its kept responses, to the run that resumes it. */
+    /** Gives a failed run's unfinished calls, and its kept responses, to the run that resumes it. */
     void takeOver(Run failed, Run run) {
         for (Tables.Row<Long> row :
                 tables.rows(WorkflowTables.MESSAGES, Key.of(failed.number())).toList()) {

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
  * Does the work that follows the end of runs, a bounded part at each alarm.
  *
  * <p>An ended run is <em>closed</em>: its waiting messages and its waiters are removed, and its invoker gets the
- * result. A resumable run keeps its waiters, and is closed again when it leaves the dead-letter queue. Once a run has
- * no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is <em>purged</em> when
- * the log is too old or too large, and its history is purged with the last run that uses it.
+ * result. A resumable run keeps its waiters and calls, and is closed again when it leaves the dead-letter queue. Once a
+ * run has no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is
+ * <em>purged</em> when the log is too old or too large, and its history is purged with the last run that uses it.
  */
 final class Cleanup {
     private static final int ROWS_PER_RUN = 6;
@@ -188,8 +188,8 @@ final class Cleanup {
 
     /**
      * Cancels the run's waiting messages and its calls. A request to the workflow that is in flight may finish: it has
-     * often ended the run itself, and aborting the request would not stop the function. So may the call of a
-     * resumable run, which keeps the response.
+     * often ended the run itself, and aborting the request would not stop the function. A resumable run's calls go
+     * on, and it keeps their responses.
      */
     private long cancelMessages(Key run, long after, boolean isResumable) {
         long last = after;
@@ -198,8 +198,8 @@ final class Cleanup {
         while (budget > 0 && rows.hasNext()) {
             last = rows.next().value();
             StoredMessage stored = queue.messages().find(last).orElseThrow();
-            if (stored.progress().stage() != Progress.Stage.ACTIVE
-                    || (!isResumable && stored.spec().workflow().orElseThrow().role() == WorkflowLink.Role.CALL)) {
+            boolean isCall = stored.spec().workflow().orElseThrow().role() == WorkflowLink.Role.CALL;
+            if (isCall ? !isResumable : stored.progress().stage() != Progress.Stage.ACTIVE) {
                 var _ = queue.messages().cancel(stored);
             }
             budget -= CHANGE_ROWS;
@@ -211,8 +211,10 @@ final class Cleanup {
     void removeDead(Failure failure) {
         new Failures(queue).removeDead(failure);
         Key key = Key.of(failure.run());
-        if (tables.first(WorkflowTables.RUN_WAITERS, key).isPresent()
-                && tables.find(WorkflowTables.CLOSING_RUNS, key).isEmpty()) {
+        boolean hasTasks = tables.first(WorkflowTables.RUN_WAITERS, key).isPresent()
+                || (queue.isAtLevel4()
+                        && tables.first(WorkflowTables.MESSAGES, key).isPresent());
+        if (hasTasks && tables.find(WorkflowTables.CLOSING_RUNS, key).isEmpty()) {
             close(queue, failure.run());
         }
         retireIfUnused(runs.get(failure.run()));

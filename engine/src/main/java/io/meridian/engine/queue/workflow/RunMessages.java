@@ -61,13 +61,17 @@ final class RunMessages {
 
     /**
      * Whether the message need not be sent. The result of a parallel step is always sent, because the SDK's middleware
-     * observes it.
+     * observes it. A resumable run's call goes on through its retries, as a child does.
      */
     private boolean isObsolete(Message message) {
         boolean isObserved = link.role() == WorkflowLink.Role.ENTRY
                 && runs.isLive(run)
                 && runs.entry(run, link.entry()).leadsTo() == 0;
-        return link.role() != WorkflowLink.Role.FAILURE_CALLBACK && !isObserved && stepAwaiting(message) == 0;
+        boolean isKeptCall = link.role() == WorkflowLink.Role.CALL && runs.isResumable(run);
+        return link.role() != WorkflowLink.Role.FAILURE_CALLBACK
+                && !isObserved
+                && !isKeptCall
+                && stepAwaiting(message) == 0;
     }
 
     /**
@@ -241,6 +245,7 @@ final class RunMessages {
         }
         if (!runs.isLive(run)) {
             new Cleanup(queue).retireIfUnused(run);
+            runs.findOpenFor(run).filter(runs::isLive).ifPresent(resumed -> handOver(message, resumed));
         } else if (stepAwaiting(message) != 0) {
             if (progress.stage() == Progress.Stage.CANCELED) {
                 runs.end(run, Ending.Outcome.CANCELED, Bytes.EMPTY);
@@ -252,6 +257,17 @@ final class RunMessages {
         }
         if (runs.isResumable(run)) {
             new Calls(queue).keepResponse(run, stored, last);
+        }
+    }
+
+    /** Delivers an entry that the resumed run has left to this message, if that has produced no step. */
+    private void handOver(Message message, Run resumed) {
+        if (link.role() != WorkflowLink.Role.ENTRY) {
+            return;
+        }
+        Entry entry = runs.entry(run, link.entry());
+        if (entry.messageId().equals(message.id()) && entry.leadsTo() != 0 && !entries.hasSuccessor(resumed, entry)) {
+            var _ = entries.deliver(resumed, entry, 0);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Ids;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.Receipt;
@@ -197,11 +198,21 @@ final class Starts {
                 entries.save(run, next.with(invocation.get().takenOverBy(run)));
             } else if (!queue.isAtLevel4() || !entries.hasSuccessor(run, entry)) {
                 entries.reserveMessage(run, 0);
-                var _ = entries.deliver(run, entry, delayMillis);
+                if (!queue.isAtLevel4() || !isInFlight(entry)) {
+                    var _ = entries.deliver(run, entry, delayMillis);
+                }
             }
         }
         WorkflowLimits.requireHeadroom(queue);
         return run;
+    }
+
+    /** Whether an entry's step may still be executing. {@link RunMessages} delivers it again if it produces nothing. */
+    private boolean isInFlight(Entry entry) {
+        return queue.messages()
+                .find(entry.messageId())
+                .filter(stored -> stored.progress().stage() == Progress.Stage.ACTIVE)
+                .isPresent();
     }
 
     /** The open plans, or else the last entry. */

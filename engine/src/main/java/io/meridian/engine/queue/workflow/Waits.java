@@ -64,12 +64,12 @@ final class Waits {
     /**
      * Ends a wait with an event's data, or without any for a timeout.
      *
-     * @return the entry with the result; empty if the run has ended. A resumable one takes data, but no timeout
+     * @return the entry with the result; empty if the run has ended for good
      */
     Optional<Entry> wake(Waiter waiter, Optional<Bytes> data) {
         remove(waiter);
         Run run = runs.get(waiter.run());
-        return runs.isLive(run) || (data.isPresent() && runs.isResumable(run))
+        return runs.isLive(run) || runs.isResumable(run)
                 ? complete(run, waiter.step(), waiter.awaited().eventId(), data)
                 : Optional.empty();
     }

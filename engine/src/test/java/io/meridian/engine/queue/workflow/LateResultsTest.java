@@ -9,6 +9,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
+import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.testing.RedisCli;
 import java.util.List;
@@ -87,6 +88,80 @@ class LateResultsTest {
         runs.result("a", 1, "late");
         runs.succeed(plans.get(0));
         assertThat(resumeAndFinish()).isEqualTo("late");
+    }
+
+    /** Lets step 2 fail the run while step 1 is executing, and returns the delivery of step 1. */
+    private Delivery failBesideARunningStep() {
+        Delivery first = runs.begin("a");
+        runs.plan("a", 1, 2);
+        runs.succeed(first);
+        List<Delivery> plans = runs.drain();
+        runs.queue.respond(plans.get(1), 500);
+        assertThat(runs.drain()).isEmpty();
+        return plans.getFirst();
+    }
+
+    @Test
+    void stepThatOutlastsTwoResumesIsNotRepeated() {
+        Delivery running = failBesideARunningStep();
+        String second = runs.retry("a", true);
+        runs.queue.respond(runs.next(), 500);
+        String third = runs.retry(second, true);
+        Delivery plan = runs.next();
+        runs.result("a", 1, "late");
+        runs.succeed(running);
+        runs.result(third, 2, "two");
+        runs.succeed(plan);
+        List<Delivery> results = runs.drain();
+        assertThat(results).extracting(result -> listOf(result).getLast()).containsExactly("late", "two");
+        runs.finish(third, "");
+        results.forEach(runs::succeed);
+        runs.assertExpiresCompletely();
+    }
+
+    @Test
+    void stepThatEndsWithoutAResultAfterTheResumeIsDeliveredAgain() {
+        Delivery running = failBesideARunningStep();
+        String resumed = runs.retry("a", true);
+        assertThat(listOf(runs.next()).getLast()).isEqualTo("plan2");
+        runs.queue.respond(running, 500);
+        Delivery again = runs.next();
+        assertThat(listOf(again).getLast()).isEqualTo("plan1");
+        assertThat(again.ownHeaders()).anyMatch(header -> header.value().equals(resumed));
+    }
+
+    private void answerWithARetryInFiveSeconds(Delivery call) {
+        var _ = runs.queue.sync(
+                TestQueue.HOLDER, 0, new Attempt(call.claim(), Attempt.Outcome.RETRYABLE, 5_000, TestRuns.FROM_SDK));
+        assertThat(runs.drain()).isEmpty();
+    }
+
+    @Test
+    void callThatWaitsForARetryKeepsItsDelayAndItsCount() {
+        answerWithARetryInFiveSeconds(failBeside(() -> runs.call("a", 1, 1)).getFirst());
+        String resumed = runs.retry("a", true);
+        Delivery plan = runs.next();
+        runs.queue.redis.pass(5_000);
+        Delivery retry = runs.next();
+        assertThat(retry.retried()).isEqualTo(1);
+        runs.queue.respond(retry, 201);
+        assertResumesWithTheCallsResponse(resumed, List.of(plan, runs.next()));
+    }
+
+    @Test
+    void callIsRetriedOnlyWhileItsRunIsADeadLetter() {
+        answerWithARetryInFiveSeconds(failBeside(() -> runs.call("a", 1, 2)).getFirst());
+        runs.queue.redis.pass(5_000);
+        answerWithARetryInFiveSeconds(runs.next());
+        runs.queue.run(new DeadRunOperations.DeleteDeadRuns(List.of(runs.deadLetterOf("a"))));
+        runs.assertExpiresCompletely();
+    }
+
+    @Test
+    void waitThatTimedOutIsNotRepeated() {
+        failBeside(() -> runs.await("a", 1, "event", 5_000));
+        runs.queue.redis.pass(5_000);
+        assertThat(resumeAndFinish()).contains("\"waitTimeout\":true");
     }
 
     @Test
