@@ -38,6 +38,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
      */
     private static final long STALE_CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** What the decoding of a head or a chunk counts as, so that a flood of tiny ones is throttled too. */
+    private static final int PART_BYTES = 256;
+
     /** Receives the response to the current request. */
     interface Listener {
         void received(HttpObject part);
@@ -46,6 +49,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private final ConnectionPool pool;
+    private final DiscardRate discardRate;
     private final ConnectionPool.Key key;
     private final InetAddress address;
     private final Channel channel;
@@ -59,10 +63,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean isWritten;
     private long progressNanos;
     private boolean hasResponseBytes;
+    private boolean wantsToRead = true;
+    private boolean isThrottled;
+    /** The bytes read and not yet charged to the {@link DiscardRate}. Negative while the response is within its own. */
+    private long unchargedBytes;
 
     /** Starts to connect. The address is used as it is: nothing is resolved again. */
     Connection(SendLoop loop, ConnectionPool.Key key, InetAddress address, int timeoutMillis) {
         this.pool = loop.pool();
+        this.discardRate = loop.discardRate();
         this.key = key;
         this.address = address;
         this.connected = new Bootstrap()
@@ -97,7 +106,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return address;
     }
 
-    void send(SignedRequest request, Listener responseListener) {
+    /** @param keptBytesMax how much of the response is read without throttling */
+    void send(SignedRequest request, int keptBytesMax, Listener responseListener) {
         if (requests++ == 0) {
             channel.pipeline().addBefore(channel.pipeline().context(this).name(), null, new Decoder());
         }
@@ -106,6 +116,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         isWritten = false;
         progressNanos = System.nanoTime();
         hasResponseBytes = false;
+        unchargedBytes = -keptBytesMax;
         write(request.head(), request.body());
     }
 
@@ -154,7 +165,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     void setReading(boolean isReading) {
-        channel.config().setAutoRead(isReading);
+        wantsToRead = isReading;
+        channel.config().setAutoRead(wantsToRead && !isThrottled);
+    }
+
+    private void throttle() {
+        if (listener == null || isThrottled || unchargedBytes < CHUNK_BYTES) {
+            return;
+        }
+        long pauseNanos = discardRate.pauseNanosFor(key.database(), unchargedBytes);
+        unchargedBytes = 0;
+        setThrottled(true);
+        var _ = channel.eventLoop().schedule(() -> setThrottled(false), pauseNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void setThrottled(boolean throttled) {
+        isThrottled = throttled;
+        setReading(wantsToRead);
     }
 
     /** Returns the connection to the pool after a complete response. */
@@ -184,6 +211,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         try {
             if (listener != null && message instanceof HttpObject part) {
+                unchargedBytes += PART_BYTES;
                 listener.received(part);
             } else {
                 close();
@@ -231,7 +259,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 ReferenceCountUtil.release(bytes);
                 close();
             } else {
+                unchargedBytes += ((ByteBuf) bytes).readableBytes();
                 super.channelRead(context, bytes);
+                throttle();
             }
         }
 

@@ -109,7 +109,28 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
     }
 
     void abortNow() {
-        proceed(() -> finish(isDecidedByStatus() ? attemptOfResponse() : Attempt.returned(delivery.claim(), 0)));
+        proceed(() -> finish(attemptOfAbort()));
+    }
+
+    /**
+     * A receiver that has sent a 2xx must not get the message again, but closing its stream may stop its job. Only the
+     * owner can tell, so the message fails. A workflow can tell, by whether its step has arrived.
+     */
+    private Attempt attemptOfAbort() {
+        if (!isDecidedByStatus()) {
+            return Attempt.returned(delivery.claim(), 0);
+        }
+        Attempt result = attemptOfResponse();
+        if (result.outcome() != Attempt.Outcome.DELIVERED
+                || hasRole(WorkflowLink.Role.ENTRY)
+                || hasRole(WorkflowLink.Role.CALL_RESULT)) {
+            return result;
+        }
+        return Attempts.refused(
+                delivery,
+                "the queue aborted the response after its status "
+                        + result.response().status()
+                        + ", so the job may not have finished; check that before you retry the message");
     }
 
     @Override
@@ -172,7 +193,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
     @Override
     public void connected(Connection opened) {
         connection = opened;
-        opened.send(requireNonNull(request), this);
+        opened.send(requireNonNull(request), body.keptBytesMax(), this);
     }
 
     @Override
@@ -324,10 +345,14 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
 
     /** A workflow takes the body of a call's response as the step's result, so a part of it will not do. */
     private boolean isCall() {
+        return hasRole(WorkflowLink.Role.CALL);
+    }
+
+    private boolean hasRole(WorkflowLink.Role role) {
         return delivery.message()
                 .spec()
                 .workflow()
-                .filter(link -> link.role() == WorkflowLink.Role.CALL)
+                .filter(link -> link.role() == role)
                 .isPresent();
     }
 

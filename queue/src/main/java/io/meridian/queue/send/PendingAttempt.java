@@ -15,7 +15,7 @@ public interface PendingAttempt {
     /** Frees the response's memory in the sender's budget. Call it once the completed attempt is no longer needed. */
     void release();
 
-    /** Ends the attempt as returned, unless the response's status has arrived already and decides it. Idempotent. */
+    /** Ends the attempt as returned, or as failed if the response's status has arrived already. Idempotent. */
     void abort();
 
     /** Ends the attempt with this error, unless the whole request has been written. */

@@ -56,6 +56,10 @@ final class ResponseBody {
         kept = Arrays.copyOf(kept, length);
     }
 
+    int keptBytesMax() {
+        return keptBytesMax;
+    }
+
     int memoryBytes() {
         return kept.length;
     }

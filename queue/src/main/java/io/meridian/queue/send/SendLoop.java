@@ -38,6 +38,7 @@ final class SendLoop {
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("queue-send", true), NioIoHandler.newFactory());
     private final EventLoop thread = group.next();
     private final ConnectionPool pool = new ConnectionPool(thread);
+    private final DiscardRate discardRate = new DiscardRate();
     private final Signer signer = new Signer();
     private final Set<Exchange> exchanges = new HashSet<>();
     private final Map<List<String>, DestinationRules> parsedRules = new HashMap<>();
@@ -58,6 +59,10 @@ final class SendLoop {
 
     ConnectionPool pool() {
         return pool;
+    }
+
+    DiscardRate discardRate() {
+        return discardRate;
     }
 
     Signer signer() {

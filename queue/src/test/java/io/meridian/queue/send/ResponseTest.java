@@ -18,6 +18,8 @@ import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.model.WorkflowLink;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -123,6 +125,45 @@ final class ResponseTest {
         assertThat(fixture.send(delivery(spec, 0, false)).outcome()).isEqualTo(Outcome.DELIVERED);
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(2_900));
         assertThat(receiver.ended.take()).isEqualTo(1);
+    }
+
+    @Test
+    void anAbortedStreamIsNeitherDeliveredNorRepeated() throws Exception {
+        CountDownLatch hasStatus = new CountDownLatch(1);
+        ScriptedReceiver receiver = fixture.receiver(peer -> {
+            peer.socket.setSendBufferSize(16 << 10);
+            // No socket buffers this much, so the write returns only after the sender has read the status.
+            peer.read().write("HTTP/1.1 200 OK\r\n\r\n" + "x".repeat(8 << 20));
+            hasStatus.countDown();
+            peer.awaitClose();
+        });
+        PendingAttempt pending = fixture.start("main", delivery(message(receiver.url()), 0, false));
+        hasStatus.await();
+        pending.abort();
+        Attempt attempt = SenderFixture.await(pending);
+        assertThat(attempt.outcome()).isEqualTo(Outcome.FATAL);
+        assertThat(attempt.response().error()).contains("status 200");
+    }
+
+    @Test
+    void endlessResponsesOfADatabaseShareARate() throws Exception {
+        AtomicLong written = new AtomicLong();
+        String chunk = "10000\r\n" + "x".repeat(1 << 16) + "\r\n";
+        ScriptedReceiver receiver = fixture.receiver(peer -> {
+            peer.socket.setSendBufferSize(64 << 10);
+            peer.read().write(CHUNKED);
+            while (true) {
+                peer.write(chunk);
+                written.addAndGet(chunk.length());
+            }
+        });
+        MessageSpec spec = MessageSpec.of(new Target(receiver.url(), "POST", List.of(), 2_000, 0, ""), Bytes.EMPTY);
+        List<PendingAttempt> all = IntStream.range(0, 4)
+                .mapToObj(_ -> fixture.start("main", delivery(spec, 0, false)))
+                .toList();
+        assertThat(all.stream().map(SenderFixture::await)).allMatch(attempt -> attempt.outcome() == Outcome.DELIVERED);
+        // Two seconds at 16 MiB/s, and what the sockets buffer.
+        assertThat(written.get()).isLessThan(80L << 20);
     }
 
     @Test
