@@ -68,7 +68,8 @@ check("the run log takes workflowRuns, the states of steps, and trimBody", async
     return json.runs;
   };
   const own = `workflowRuns=${id}@${created}`;
-  const queries = [own, `${own}1`, `${own}&state=STEP_FAILED`, `${own}&state=STEP_RETRY&steps=false`];
+  const state = `workflowRunId=${id}&state`;
+  const queries = [own, `${own}1`, `${state}=STEP_FAILED`, `${state}=STEP_RETRY&steps=false`];
   assert.deepEqual(await Promise.all(queries.map(async (query) => (await runsOf(query)).length)), [1, 0, 1, 0]);
   const payloadOf = async (trim) => stepsOf((await runsOf(`${own}&trimBody=${trim}`))[0])[0].out;
   assert.deepEqual([await payloadOf(-1), await payloadOf(4), await payloadOf(99)], [undefined, "0123", "0123456789"]);

@@ -2,6 +2,7 @@
 package io.meridian.queue;
 
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.BulkActionEndpoints;
 import io.meridian.queue.inspect.DeadLetterEndpoints;
 import io.meridian.queue.inspect.MessageEndpoints;
 import io.meridian.queue.inspect.OverviewEndpoint;
@@ -27,6 +28,7 @@ public final class QueueApi {
                         WorkflowEndpoints.ALL,
                         // Messages, dead letters and the log.
                         MessageEndpoints.ALL,
+                        BulkActionEndpoints.ALL,
                         DeadLetterEndpoints.ALL,
                         OverviewEndpoint.ALL,
                         // Schedules, FIFO queues, flow control and URL groups.

@@ -37,7 +37,7 @@ public final class MessageEndpoints {
     private static final String GROUP_BY = "groupBy";
     private static final String MESSAGE_ID = "messageId";
 
-    private static final Set<String> CANCEL_PARAMETERS = Filters.with(Selection.MESSAGE_IDS, "count");
+    private static final Set<String> CANCEL_PARAMETERS = Filters.with(Selection.MESSAGE_IDS, "count", "async");
     private static final Set<String> EVENT_PARAMETERS = Filters.with(
             Selection.MESSAGE_IDS,
             "state",
@@ -72,7 +72,7 @@ public final class MessageEndpoints {
         if (call.run(new CancelMessages(List.of(idOf(call)))) == 0) {
             throw QueueError.NOTFOUND.because("message not found, or it has already ended or been canceled");
         }
-        return canceled(1);
+        return Json.ok(canceled(1));
     }
 
     private static Response cancelMany(QueueCall call) {
@@ -81,14 +81,21 @@ public final class MessageEndpoints {
         var _ = parameters.count(1);
         // Canceling one message of a workflow run ends the run, so a filter leaves runs to their own endpoint.
         Filter filter = Filters.parse(parameters).and(Filter.Field.WORKFLOW, List.of("false"));
-        return canceled(parameters
+        boolean wantsAction = parameters.flag("async") && !parameters.has(Selection.MESSAGE_IDS);
+        long startMillis = call.nowMillis();
+        long count = parameters
                 .ids(Selection.MESSAGE_IDS)
                 .map(ids -> Cancellation.named(call, ids))
-                .orElseGet(() -> Cancellation.matching(call, filter)));
+                .orElseGet(() -> Cancellation.matching(call, filter));
+        ObjectNode json = canceled(count);
+        if (wantsAction) {
+            json.put("actionId", BulkActionEndpoints.idOf(startMillis, call.nowMillis(), count));
+        }
+        return Json.ok(json);
     }
 
-    private static Response canceled(long count) {
-        return Json.ok(Json.object().put("cancelled", count));
+    private static ObjectNode canceled(long count) {
+        return Json.object().put("cancelled", count);
     }
 
     private static Response expedite(QueueCall call) {

@@ -61,7 +61,14 @@ final class DeadRunEndpoints {
 
     private static Parameters parametersOf(QueueCall call, String more) {
         return RunSearch.parametersOf(
-                call, "responseStatus", "failureFunctionState", "cursor", "order", RunSearch.TRIM_BODY, more);
+                call,
+                "responseStatus",
+                "failureFunctionState",
+                "failureCallbackState",
+                "cursor",
+                "order",
+                RunSearch.TRIM_BODY,
+                more);
     }
 
     private static Response list(QueueCall call) {

@@ -48,8 +48,8 @@ final class RunEndpoints {
                     Set.of(HttpMethod.GET), "/v2/workflows/runs/{id}", QueueEndpoint.Right.WRITE, RunEndpoints::fetch),
             QueueEndpoint.delete("/v2/workflows/runs/{id}", RunEndpoints::end),
             QueueEndpoint.delete("/v2/workflows/runs", RunEndpoints::cancel),
-            QueueEndpoint.get("/v2/workflows/events", RunEndpoints::log),
-            QueueEndpoint.get("/v2/workflows/logs", RunEndpoints::log),
+            QueueEndpoint.get("/v2/workflows/events", call -> log(call, true)),
+            QueueEndpoint.get("/v2/workflows/logs", call -> log(call, false)),
             QueueEndpoint.get("/v2/meridian/workflows/runs/{id}", RunEndpoints::await));
 
     private static final int LOG_COUNT = 10;
@@ -162,8 +162,12 @@ final class RunEndpoints {
         return Json.ok(Json.object().put("cancelled", canceled.done()));
     }
 
-    /** With {@code steps=false} it leaves out the steps and the results, which makes a list of many runs cheap. */
-    private static Response log(QueueCall call) {
+    /**
+     * With {@code steps=false} it leaves out the steps and the results, which makes a list of many runs cheap.
+     *
+     * @param hasEvents whether a request without {@code groupBy} also gets the events of the page's runs
+     */
+    private static Response log(QueueCall call, boolean hasEvents) {
         Parameters parameters = RunSearch.parametersOf(
                 call,
                 "groupBy",
@@ -184,7 +188,7 @@ final class RunEndpoints {
         boolean checksSteps = search.asksForStepStates();
         long trim = parameters.trimmedLength(RunSearch.TRIM_BODY).orElse(Long.MAX_VALUE);
         boolean hasRawSteps = parameters.flag("rawSteps");
-        return Json.ok(search.page(reads, "runs", parameters.count(LOG_COUNT), hasSteps || checksSteps, view -> {
+        ObjectNode page = search.page(reads, "runs", parameters.count(LOG_COUNT), hasSteps || checksSteps, view -> {
             Optional<ObjectNode> run =
                     hasSteps || checksSteps ? withSteps(call, reads, view) : Optional.of(RunJson.of(view));
             if (checksSteps && run.filter(search::hasState).isEmpty()) {
@@ -198,7 +202,11 @@ final class RunEndpoints {
             }
             return run.map(json ->
                     hasSteps ? RunJson.trimmed(json, trim) : json.remove(List.of("steps", "workflowRunResponse")));
-        }));
+        });
+        if (hasEvents && !parameters.has("groupBy")) {
+            page.set("events", RunEvents.of(page.path("runs"), search.start().isEarliestFirst()));
+        }
+        return Json.ok(page);
     }
 
     /** Empty if the run has left the log meanwhile. */

@@ -132,7 +132,9 @@ final class RunJson {
         MessageJson.putResponse(
                 json,
                 new DestinationResponse(response.status(), response.headers(), reasonOf(response), response.error()));
-        failure.callback().ifPresent(callback -> json.set("failureCallbackInfo", outcomeOf(callback)));
+        failure.callback()
+                .ifPresent(callback -> json.put("failureFunctionState", nameOf(callback.state()))
+                        .set("failureCallbackInfo", outcomeOf(callback)));
         return json;
     }
 

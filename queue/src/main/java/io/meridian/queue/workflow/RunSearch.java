@@ -88,19 +88,24 @@ final class RunSearch {
         List<String> callbackStates = Arrays.stream(FailureCallback.State.values())
                 .map(RunJson::nameOf)
                 .toList();
-        List<String> givenCallbackStates = allOf("failureFunctionState", callbackStates);
+        List<String> givenCallbackStates = Stream.of("failureFunctionState", "failureCallbackState")
+                .flatMap(name -> allOf(name, callbackStates).stream())
+                .toList();
         Optional<Long> createdMillis = parameters.number("workflowCreatedAt");
         if (createdMillis.equals(Optional.of(0L))) {
             throw QueueError.INVALID.because("the parameter 'workflowCreatedAt' must be positive");
         }
+        if (!namedRuns().isEmpty()) {
+            // Named runs override the other conditions, as in QStash.
+            List<String> ids = namedRuns().stream()
+                    .map(name -> name.split("@(?=[0-9]+$)", 2)[0])
+                    .distinct()
+                    .toList();
+            return new RunFilter(Filter.ALL, ids, List.of(), 0, List.of(), List.of());
+        }
         return new RunFilter(
                 common,
-                parameters.has("workflowRunId")
-                        ? parameters.unsplit("workflowRunId")
-                        : namedRuns().stream()
-                                .map(name -> name.split("@(?=[0-9]+$)", 2)[0])
-                                .distinct()
-                                .toList(),
+                parameters.unsplit("workflowRunId"),
                 matchesUrlPrefix ? urls : List.of(),
                 createdMillis.orElse(0L),
                 states,
@@ -128,7 +133,7 @@ final class RunSearch {
 
     /** Whether the matches must still be checked with {@link #hasState}. */
     boolean asksForStepStates() {
-        return states().stream().anyMatch(STEP_STATES::contains);
+        return states().stream().anyMatch(STEP_STATES::contains) && namedRuns().isEmpty();
     }
 
     /** Whether a run of the log, or one of its steps, is in one of the requested states. */
