@@ -10,8 +10,10 @@ import io.meridian.server.testing.Client;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.util.List;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
@@ -76,6 +78,35 @@ class TopicRightsIT {
                                 .on(kafka.clients(), SaslUser.PLAIN))
                         .topics())
                 .isEmpty();
+    }
+
+    @Test
+    void anAbortNeedsTheTopicAndTheTransactionalId() throws Exception {
+        TopicPartition partition = new TopicPartition("secrets", 0);
+        KafkaClients owner = SaslUser.of(tenant).on(kafka.clients(), SHA_256);
+        try (var producer = owner.with("transactional.id", "billing").producer();
+                Admin admin = owner.admin()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("secrets", 0, "k", "v")).get();
+            var open = admin.describeTransactions(List.of("billing"))
+                    .description("billing")
+                    .get();
+            var abort = new AbortTransactionSpec(partition, open.producerId(), (short) open.producerEpoch(), 0);
+
+            assertThatThrownBy(() -> abortAs("~topic:* +@all", abort))
+                    .hasCauseInstanceOf(TransactionalIdAuthorizationException.class);
+            assertThatThrownBy(() -> abortAs("%W~topic:* ~transaction:* +@all", abort))
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+
+            producer.commitTransaction();
+        }
+    }
+
+    private void abortAs(String rules, AbortTransactionSpec abort) throws Exception {
+        try (Admin admin = userWith(rules).on(kafka.clients(), SHA_256).admin()) {
+            admin.abortTransaction(abort).all().get();
+        }
     }
 
     @Test
