@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,43 @@ final class ManagementFaultsIT {
             assertThat(restarted.labels()).containsExactly("survivor");
             assertThat(restarted.get("/auditlogs").ok().findValuesAsText("action_string"))
                     .containsExactly("Create API Key", "Create Database");
+        }
+    }
+
+    @Test
+    void aKeyThatTheNodeHasNotLearnedYetWorksFromAGuessersAddress() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("us", "eu", "ap"), 1, 0, "").with(ManagementClient.SETTINGS);
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            // The metadata group is in the first region by name.
+            ManagementClient near = ManagementClient.of(cluster, "ap-1", "alice");
+            ManagementClient guesser =
+                    ManagementClient.of(cluster, "us-1", "alice").as("alice", "guess");
+            near.create("first");
+            cluster.cut("ap", "us");
+            cluster.cut("eu", "us");
+            String key = near.post("/v2/api-key", "{'name':'ci'}")
+                    .ok()
+                    .get("api_key")
+                    .asText();
+            Await.until(
+                    "the address is slowed down", () -> guesser.get("/v2/teams").status() == 429);
+
+            var healed = CompletableFuture.runAsync(
+                    cluster::endCuts, CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS));
+            ManagementClient.Answer first = guesser.as("alice", key).get("/v2/teams");
+
+            healed.join();
+            // A node that is still reconnecting cannot tell yet.
+            assertThat(first.status()).as(first.body()).isIn(200, 503);
+            Await.until(
+                    "the key works",
+                    () -> guesser.as("alice", key).get("/v2/teams").status() == 200);
+            Await.until(
+                    "a wrong key is refused",
+                    () -> guesser.as("alice", "mak_" + "A".repeat(43))
+                                    .get("/v2/teams")
+                                    .status()
+                            == 429);
         }
     }
 

@@ -42,12 +42,14 @@ public final class Logins {
     private final Audit audit;
     private final FailedLogins failures = new FailedLogins(System::nanoTime);
     private final Semaphore lookups = new Semaphore(LOOKUPS_MAX);
+    // For addresses that are slowed down, so that their guesses take no lookup from anyone else.
+    private final Semaphore slowedLookups = new Semaphore(LOOKUPS_MAX);
 
     /**
      * A request that may send its body.
      *
      * @param known empty if its key or token may be too new for this node
-     * @param refusal the answer, after a delay, to a wrong key from an address that has sent too many
+     * @param refusal for an address that has sent too many wrong keys: the answer if, after a delay, this one is too
      */
     record Attempt(Credential credential, Optional<Principal> known, Optional<HttpException> refusal) {
         Attempt(Credential credential, Optional<Principal> known) {
@@ -76,13 +78,15 @@ public final class Logins {
             if (right.isPresent()) {
                 return new Attempt(credential.orElseThrow(), right);
             }
-            audit.record(denial(head, credential).ended(AuditEvent.Result.DENIED, "too many failed logins"));
             long seconds = Math.ceilDiv(waitNanos, TimeUnit.SECONDS.toNanos(1));
             HttpException refusal = ApiErrors.tooManyRequests(
                     "too many failed logins from this address, and this key is wrong too: try again in " + seconds
                             + " s",
                     seconds);
-            return new Attempt(credential.orElseThrow(() -> refusal), Optional.empty(), Optional.of(refusal));
+            return new Attempt(
+                    credential.orElseThrow(() -> audited(refusal, head, credential)),
+                    Optional.empty(),
+                    Optional.of(refusal));
         }
         Optional<Principal> known = credential.flatMap(principals::find);
         if (known.isPresent() || credential.filter(Credential::isGenerated).isPresent()) {
@@ -117,7 +121,7 @@ public final class Logins {
         try {
             return findToken(request);
         } catch (CommandException _) {
-            // An address that has failed too often gets no lookups.
+            // The lookup follows after the delay.
             return Optional.empty();
         }
     }
@@ -139,26 +143,27 @@ public final class Logins {
         if (attempt.known().isPresent()) {
             return CompletableFuture.completedFuture(attempt.known().get());
         }
-        if (attempt.refusal().isPresent()) {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        throw attempt.refusal().get();
-                    },
-                    DELAYED);
+        if (attempt.refusal().isEmpty()) {
+            return lookUp(attempt, request, lookups);
         }
-        if (!lookups.tryAcquire()) {
+        return CompletableFuture.completedFuture(attempt)
+                .thenComposeAsync(_ -> lookUp(attempt, request, slowedLookups), DELAYED);
+    }
+
+    private CompletableFuture<Principal> lookUp(Attempt attempt, Request request, Semaphore permits) {
+        if (!permits.tryAcquire()) {
             throw ApiErrors.unavailable("this node is looking up too many unknown keys");
         }
         if (!attempt.credential().isGenerated()) {
             return CompletableFuture.supplyAsync(() -> awaitToken(attempt, request), Thread::startVirtualThread)
-                    .whenComplete((_, _) -> lookups.release());
+                    .whenComplete((_, _) -> permits.release());
         }
         return store.refresh()
-                .whenComplete((_, _) -> lookups.release())
+                .whenComplete((_, _) -> permits.release())
                 .thenApply(isCurrent -> principals
                         .find(attempt.credential())
                         .orElseThrow(() -> isCurrent
-                                ? failed(request, Optional.of(attempt.credential()))
+                                ? failed(request, attempt)
                                 : ApiErrors.unavailable(
                                         "this node does not know the key, but cannot reach the metadata group")));
     }
@@ -169,8 +174,7 @@ public final class Logins {
     }
 
     private Principal awaitToken(Attempt attempt, Request request) {
-        return Lookups.await(() -> findToken(request))
-                .orElseThrow(() -> failed(request, Optional.of(attempt.credential())));
+        return Lookups.await(() -> findToken(request)).orElseThrow(() -> failed(request, attempt));
     }
 
     /** What has become of a confirmed caller, without blocking. A database's token is checked through its access. */
@@ -179,6 +183,18 @@ public final class Logins {
             return Optional.of(confirmed);
         }
         return store.isTooStale() ? Optional.empty() : principals.find(attempt.credential());
+    }
+
+    private HttpException failed(Request request, Attempt attempt) {
+        Optional<Credential> credential = Optional.of(attempt.credential());
+        return attempt.refusal()
+                .map(refusal -> audited(refusal, request, credential))
+                .orElseGet(() -> failed(request, credential));
+    }
+
+    private HttpException audited(HttpException refusal, Request request, Optional<Credential> credential) {
+        audit.record(denial(request, credential).ended(AuditEvent.Result.DENIED, "too many failed logins"));
+        return refusal;
     }
 
     private HttpException failed(Request request, Optional<Credential> credential) {
