@@ -39,6 +39,20 @@ final class FullNodeIT {
             }
             assertThat(run(big, "'SETRANGE','more','100000','x'").body()).contains("OOM");
 
+            // After a first write that allocates nothing, a script may use its overdraft.
+            String grow = "'EVAL','redis.call(ARGV[1],KEYS[1]) return redis.call(ARGV[2],KEYS[1],ARGV[3],1)','1',"
+                    + "'s%d','DEL','SETRANGE','%d'";
+            assertThat(run(big, grow.formatted(keys++, 4_000_000)).body()).contains("OOM");
+            for (int bytes : List.of(20_000, 1_000)) {
+                int keysMax = keys + 150;
+                while (run(big, grow.formatted(keys++, bytes)).status() == 200) {
+                    assertThat(keys).isLessThan(keysMax);
+                }
+            }
+            run(big, "'EVAL','return redis.call(\\'STRLEN\\',KEYS[1])','1','k0'")
+                    .ok();
+            run(big, "'EVAL','return redis.call(\\'DEL\\',KEYS[1])','1','k0'").ok();
+
             for (int i = 0; i < 5; i++) {
                 run(small, "'SETRANGE','k" + i + "','100000','x'").ok();
             }

@@ -155,6 +155,10 @@ public final class EntryCursor {
                         state.keys().budget().setHiddenLimit(limit.database(), limit.bytes());
                         yield NONE;
                     }
+                    case Section.OverdraftLimit limit -> {
+                        state.keys().budget().setOverdraftLimit(limit.database(), limit.bytes());
+                        yield NONE;
+                    }
                     case Section.DiskFull _ -> {
                         state.keys().markDiskFull();
                         yield NONE;

@@ -33,6 +33,7 @@ import java.util.zip.CRC32C;
  *         | 17                                                      the disk is full
  *         | 20 database:varint steps:varint overdrawn:u8          a database's step limit
  *         | 21 database:varint bytes:varint                         the limit of a database's hidden keys
+ *         | 22 database:varint bytes:varint                         the limit of a database's overdraft
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
  * </pre>
  */
@@ -59,6 +60,7 @@ public final class EntryWriter {
     static final int DISK_FULL = 17;
     static final int SCRIPT_LIMIT = 20;
     static final int HIDDEN_LIMIT = 21;
+    static final int OVERDRAFT_LIMIT = 22;
 
     /** The offset of the checksum, which covers the format byte and everything from BODY_AT on. */
     static final int CRC_AT = 1;
@@ -168,6 +170,11 @@ public final class EntryWriter {
             }
             case Section.HiddenLimit limit -> {
                 out.u8(HIDDEN_LIMIT);
+                out.varint(limit.database());
+                out.varint(limit.bytes());
+            }
+            case Section.OverdraftLimit limit -> {
+                out.u8(OVERDRAFT_LIMIT);
                 out.varint(limit.database());
                 out.varint(limit.bytes());
             }

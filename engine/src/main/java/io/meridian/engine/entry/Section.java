@@ -49,6 +49,12 @@ public sealed interface Section {
     record HiddenLimit(int database, long bytes) implements Section {}
 
     /**
+     * Lowers the overdraft of a database's scripts and transactions, which share these bytes, so that they leave memory
+     * for other databases. Needs feature level 4, which rolls back one that exceeds it.
+     */
+    record OverdraftLimit(int database, long bytes) implements Section {}
+
+    /**
      * Says that the leader refuses writes for lack of disk space. Keys still expire and may be deleted, so change feeds
      * are suspended. It precedes the entry's other sections. Needs feature level 3.
      */

@@ -29,7 +29,7 @@ public final class EntryBudget {
      * How far one script or transaction may grow the data beyond the free memory and its own length. Changing this or
      * the next three constants needs a feature level.
      */
-    static final long OVERDRAFT_BYTES = 32L << 20;
+    public static final long OVERDRAFT_BYTES = 32L << 20;
 
     /** How much replaced or removed data a savepoint may keep before that counts as growth. */
     private static final long RETAINED_BYTES_FREE = TAKEN_BYTES_MAX;
@@ -65,6 +65,7 @@ public final class EntryBudget {
     // By database, the bytes of the keys that the entry named for eviction but did not evict.
     private final TreeMap<Integer, Long> notEvicted = new TreeMap<>();
     private final TreeMap<Integer, Long> hiddenLimits = new TreeMap<>();
+    private final TreeMap<Integer, Long> overdraftLimits = new TreeMap<>();
     private final TreeSet<Integer> overdrawn = new TreeSet<>();
     private final TreeSet<Integer> evicting = new TreeSet<>();
     private final TreeSet<Integer> inReserve = new TreeSet<>();
@@ -122,6 +123,7 @@ public final class EntryBudget {
         databaseBudgets.clear();
         notEvicted.clear();
         hiddenLimits.clear();
+        overdraftLimits.clear();
         overdrawn.clear();
         evicting.clear();
         inReserve.clear();
@@ -159,6 +161,16 @@ public final class EntryBudget {
     /** That size for the current command's database; {@link Long#MAX_VALUE} if the entry sets none. */
     public long hiddenLimit() {
         return hiddenLimits.getOrDefault(database, Long.MAX_VALUE);
+    }
+
+    /** Limits the overdraft of all of a database's scripts and transactions in this entry. */
+    public void setOverdraftLimit(int databaseId, long bytes) {
+        overdraftLimits.put(databaseId, bytes);
+    }
+
+    private long overdraftBytes() {
+        Long limit = overdraftLimits.isEmpty() ? null : overdraftLimits.get(database);
+        return limit == null ? OVERDRAFT_BYTES : Math.max(0, limit - budget.overdraftUsed);
     }
 
     /** Marks a database as far over its memory limit for this entry. */
@@ -295,7 +307,7 @@ public final class EntryBudget {
     /** Refuses a first write that does not fit, and stops a runaway script or transaction at its hard limit. */
     private void checkOverdraft(long bytes) {
         long free = Math.clamp(budget.bytes - budget.taken, 0, leftOfEntry());
-        if (heapGrowth() + bytes - ownBytes - (isOverdraftDeferred ? SHARE_BYTES : OVERDRAFT_BYTES) > free) {
+        if (heapGrowth() + bytes - ownBytes - (isOverdraftDeferred ? SHARE_BYTES : overdraftBytes()) > free) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }

@@ -7,6 +7,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.Victims;
+import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.store.expiry.ActiveExpiry;
 import io.meridian.store.memory.MemoryBudget;
@@ -41,6 +42,9 @@ public final class Evictions {
 
     /** More than the copies that one entry's workflow operations make, so a node with this much needs no limits. */
     private static final long AMPLE_HEADROOM_BYTES = 128L << 20;
+
+    /** Lets small scripts run until their database is overdrawn. */
+    private static final long OVERDRAFT_BYTES_MIN = 64 << 10;
 
     /** For how many checks after a write its database is examined every time, since the entry is applied later. */
     private static final int CHECKS_AFTER_WRITE = 20;
@@ -190,6 +194,9 @@ public final class Evictions {
                     && (!policy.isVolatile() || hasVictims(group, database, policy))) {
                 sections.add(new Section.Evicting(database));
             }
+            if (!canEvict && group.featureLevel() >= FeatureLevels.LEVEL_4) {
+                limitOverdraft(database, used, left, sections);
+            }
             if (isFull && memory.bytesUntilOverdrawn(database, used, freeBytes()) < 0) {
                 sections.add(new Section.Overdrawn(database));
                 if (group.featureLevel() >= FeatureLevels.LEVEL_2 && memory.hasReserve(database, used, freeBytes())) {
@@ -198,6 +205,14 @@ public final class Evictions {
             }
         }
         return !canEvict || left + slack >= bytes;
+    }
+
+    /** Keeps a single script from taking the room that its database must leave to others. */
+    private void limitOverdraft(int database, long used, long left, List<Section> sections) {
+        long bytes = (memory.bytesUntilFarOverShare(used, freeBytes()) - Math.max(0, left)) / entriesInFlightMax;
+        if (bytes < EntryBudget.OVERDRAFT_BYTES) {
+            sections.add(new Section.OverdraftLimit(database, Math.max(OVERDRAFT_BYTES_MIN, bytes)));
+        }
     }
 
     /** Whether {@link #hiddenLimitsFor} has to read the state. Takes no lock. */

@@ -26,6 +26,9 @@ public final class MemoryBudget {
     /** A single large database can fill eight ninths of a node that it shares. */
     private static final int FAIR_FACTOR = 8;
 
+    /** A database below the limit divided by this is small: it fits several times into the room that is kept. */
+    private static final int SMALL_DIVISOR = FAIR_FACTOR * FAIR_FACTOR;
+
     /** A node may exceed its limit by the limit divided by this, because eviction lags slightly behind writes. */
     private static final int SLACK_DIVISOR = 32;
 
@@ -181,8 +184,8 @@ public final class MemoryBudget {
      * How much a database can grow until it has taken half of the room that it must leave to others. Small ones are not
      * bound by this, because they have not caused the shortage.
      */
-    private long bytesUntilFarOverShare(long databaseBytes, long leftOnNode) {
-        long small = Math.min(rules.bytesMax(), BYTES_MAX) / FAIR_FACTOR;
+    public long bytesUntilFarOverShare(long databaseBytes, long leftOnNode) {
+        long small = Math.min(rules.bytesMax(), BYTES_MAX) / SMALL_DIVISOR;
         return overrides.isShared()
                 ? Math.max(small - databaseBytes, growthUntil(2 * FAIR_FACTOR, databaseBytes, leftOnNode))
                 : Long.MAX_VALUE;
@@ -206,8 +209,11 @@ public final class MemoryBudget {
                 || (-left <= RESERVE_BYTES && used.getAsLong() <= RESERVE_HELD_BYTES_MAX && !isHeapFull.getAsBoolean());
     }
 
-    /** The same for a database of this size. Past its own limit, it must leave memory for the other databases. */
+    /** The same for a database of this size. Past its own limit or its share, it must leave memory to others. */
     public boolean hasReserve(int database, long databaseBytes, long leftOnNode) {
+        if (bytesUntilFarOverShare(databaseBytes, leftOnNode) < 0) {
+            return false;
+        }
         long limit = rules.bytesMaxOf(database);
         if (limit == rules.bytesMax() || !isOverdrawn(database, databaseBytes)) {
             return hasReserve(leftOnNode);

@@ -50,7 +50,10 @@ class MemoryBudgetTest {
         assertThat(room.crowding().largest()).containsExactly(new Crowding.Holder(1, 800));
         assertThat(room.bytesUntilOverdrawn(1, 800, 50)).isZero();
         assertThat(room.bytesUntilOverdrawn(1, 801, 49)).isNegative();
-        assertThat(room.bytesUntilOverdrawn(2, 100, 0)).isPositive();
+        assertThat(room.hasReserve(1, 800, 50)).isTrue();
+        assertThat(room.hasReserve(1, 801, 49)).isFalse();
+        assertThat(room.hasReserve(2, 100, 1)).as("the second to fill the node").isFalse();
+        assertThat(room.bytesUntilOverdrawn(3, 10, 0)).isPositive();
 
         used = 100;
         room.rebalance(() -> Map.of(2, 100L));
