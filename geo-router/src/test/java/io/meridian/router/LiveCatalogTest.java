@@ -144,9 +144,17 @@ final class LiveCatalogTest {
         assertThat(reader.call("CLIENT TRACKING ON BCAST").toString()).contains("NOPERM");
         router.sessions().setNotificationFilter(SHOP, "KEA");
         Client trusted = client(token(SHOP, 0));
+        for (String line : List.of(
+                "SUBSCRIBE news __keyevent@0__:set",
+                "PSUBSCRIBE __keyspace@0__:*",
+                "PSUBSCRIBE __keyevent*",
+                "PSUBSCRIBE __key*__:*")) {
+            assertThat(reader.call(line).toString()).as(line).contains("NOPERM");
+        }
+        assertThat(reader.call("GET known")).as("it has no subscription").isEqualTo(Reply.NIL);
         for (Client each : List.of(reader, trusted)) {
-            each.offer("SUBSCRIBE __keyevent@0__:set __keyspace@0__:known");
-            each.offer("PSUBSCRIBE __keyspace@0__:* *");
+            each.offer("SUBSCRIBE __keyspace@0__:known");
+            assertThat(each.call("PSUBSCRIBE __keyboard* *")).isInstanceOf(Reply.Push.class);
             each.pushes.clear();
         }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.engine.command.Permissions;
 import io.meridian.metadata.scram.ScramKeys;
 import java.util.Optional;
 
@@ -17,7 +18,7 @@ public record User(
     public static final String QUEUE_READER = "queue_ro";
 
     /** The name of the user of a created database's read-only token. */
-    public static final String READER = "default_ro";
+    public static final String READER = Permissions.PUBLIC_USER;
 
     public User {
         if (!Names.isUserName(name)) {

@@ -9,6 +9,7 @@ import io.meridian.kafka.KafkaFixture;
 import io.meridian.kafka.SaslUser;
 import io.meridian.server.CommandLines;
 import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ManagementClient;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -206,6 +207,30 @@ class TopicApiIT {
         alice.send("PATCH", path, "{'read_only_topics':'some'}").fails(400, "none, ordinary or all");
         alice.send("PATCH", path, "{'read_only_topics':'none'}").ok();
         assertReadOnlyTokenReads(database);
+    }
+
+    @Test
+    void theReadOnlyTokenListsNoChannelThatNamesAKey() {
+        JsonNode database = alice.get("/v2/redis/database/" + id).ok();
+        String script = "['EVAL_RO','return redis.call(ARGV[1],ARGV[2])','0','PUBSUB','CHANNELS']";
+        try (Client subscriber = Client.open(
+                "subscriber",
+                kafka.cluster().resp(KafkaFixture.NODE),
+                2,
+                "default",
+                database.get("rest_token").asText())) {
+            subscriber.run("SUBSCRIBE __keyspace@0__:secret news");
+            Await.until("the owner sees both", () -> {
+                String names =
+                        ManagementClient.rest(database, "rest_token", script).body();
+                return names.contains("secret") && names.contains("news");
+            });
+
+            assertThat(List.of("['PUBSUB','CHANNELS']", "['PUBSUB','CHANNELS','*']", script))
+                    .map(command -> ManagementClient.rest(database, "read_only_rest_token", command)
+                            .body())
+                    .allSatisfy(names -> assertThat(names).contains("news").doesNotContain("secret"));
+        }
     }
 
     private void assertReadOnlyTokenReads(JsonNode database, String... topics) {

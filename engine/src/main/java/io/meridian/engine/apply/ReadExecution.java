@@ -194,7 +194,7 @@ public class ReadExecution implements Execution {
                     reserveForScriptWrite(write.spec(), line.byteCount() + WRITE_BYTES, line.count());
                     yield write(write.spec(), number, () -> parseNew(write.parser(), line));
                 }
-                case Command.Local local -> parseNew(local.parser(), line).inScript(keys);
+                case Command.Local local -> parseNew(local.parser(), line).inScript(keys, permissions);
             };
         } catch (CommandException refused) {
             return refused.reply();

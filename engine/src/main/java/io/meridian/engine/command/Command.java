@@ -279,5 +279,10 @@ public abstract sealed class Command {
         default Reply inScript(KeyspaceView keys) {
             return Execution.NOT_ALLOWED;
         }
+
+        /** The same, for a command whose reply depends on the script's caller. */
+        default Reply inScript(KeyspaceView keys, Permissions caller) {
+            return inScript(keys);
+        }
     }
 }

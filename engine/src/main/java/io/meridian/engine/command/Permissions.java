@@ -3,6 +3,7 @@ package io.meridian.engine.command;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Glob;
 import io.meridian.engine.acl.KeyRules;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class Permissions {
     /** Permissions that forbid nothing. */
     public static final Permissions ALL = new Permissions("", List.of(), true);
+
+    /** The user of a created database's read-only token, which anybody may have. */
+    public static final String PUBLIC_USER = "default_ro";
 
     private final String user;
     private final List<CompiledSelector> selectors;
@@ -191,6 +195,11 @@ public final class Permissions {
                 || (own.length() > name.length()
                         && own.charAt(name.length()) == '|'
                         && own.regionMatches(true, 0, name, 0, name.length()));
+    }
+
+    /** Whether these are the permissions of this database's {@link #PUBLIC_USER}. */
+    public boolean arePublicIn(int database) {
+        return DatabaseIds.isCreated(database) && user.equals(PUBLIC_USER);
     }
 
     /** Whether everything is allowed, so that checks can be skipped. */

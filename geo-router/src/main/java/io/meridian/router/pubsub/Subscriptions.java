@@ -10,6 +10,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.family.pubsub.PubSubCommands;
 import io.meridian.engine.family.pubsub.SubscriberCommands;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.common.ClientContext;
@@ -29,10 +30,14 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One session's subscriptions. Confined to the event loop. */
 public final class Subscriptions implements Session.PubSub {
+    /** The start of a glob pattern for keyspace notifications, such as {@code __keyspace@0__:*} or {@code __key*}. */
+    private static final Pattern NOTIFICATION_PATTERN = Pattern.compile("__key(space|event)?[@*?\\[]");
+
     private final NodeContext context;
     private final Loop loop;
     private final Routing routing;
@@ -118,6 +123,10 @@ public final class Subscriptions implements Session.PubSub {
 
     @Override
     public Reply subscribe(Kind kind, List<Bytes> wanted) {
+        if (isPublic() && wanted.stream().anyMatch(name -> isForUnnamedKeys(kind, name))) {
+            throw new CommandException("NOPERM the read-only token may not subscribe to notifications that show the"
+                    + " names of keys: use SUBSCRIBE __keyspace@0__:KEY, or another user");
+        }
         routing.newest().routes().forEach(GroupRoute::requireApplying);
         List<Bytes> kept = wanted.stream().map(Bytes::copy).toList();
         register(kind, kept);
@@ -132,6 +141,14 @@ public final class Subscriptions implements Session.PubSub {
             confirmations.add(new Reply.Bulk(name));
         }
         return confirmations.first();
+    }
+
+    private static boolean isForUnnamedKeys(Kind kind, Bytes name) {
+        return switch (kind) {
+            case CHANNEL -> name.toString().startsWith("__keyevent@");
+            case PATTERN -> NOTIFICATION_PATTERN.matcher(name.toString()).lookingAt();
+            case SHARD -> false;
+        };
     }
 
     /**
@@ -243,6 +260,7 @@ public final class Subscriptions implements Session.PubSub {
     public CompletableFuture<List<Bytes>> activeNames(Kind kind, @Nullable Bytes pattern) {
         Glob wanted = pattern == null ? null : Glob.of(pattern.copy());
         int database = clientState.databaseId();
+        boolean hidesKeys = isPublic() && kind != Kind.PATTERN;
         CompletableFuture<NavigableSet<Bytes>> local = pubSub.query().visitAll(database, () -> {
             NavigableSet<Bytes> active = new TreeSet<>(registry.names(database, kind));
             active.removeIf(name -> wanted != null && !wanted.matches(name));
@@ -251,6 +269,7 @@ public final class Subscriptions implements Session.PubSub {
         return queryOtherNodes(SubscriberCommands.namesLine(context.self(), kind.toTopicKind(), pattern))
                 .thenCombine(local, (others, active) -> {
                     others.forEach(name -> active.add(((Reply.Bulk) name).bytes()));
+                    active.removeIf(name -> hidesKeys && PubSubCommands.namesKey(name));
                     return List.copyOf(active);
                 });
     }

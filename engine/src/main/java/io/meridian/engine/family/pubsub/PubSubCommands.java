@@ -28,6 +28,7 @@ import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Session.PubSub.Kind;
@@ -80,6 +81,11 @@ public final class PubSubCommands {
             Family.PUBSUB.local("PUBSUB|HELP", 2, "6.2.0", _ -> _ -> help(), LOADING, STALE));
 
     private PubSubCommands() {}
+
+    /** Whether a channel is that of one key's notifications, and so shows the key's name. */
+    public static boolean namesKey(Bytes channel) {
+        return channel.toString().startsWith("__keyspace@");
+    }
 
     private static Flag[] with(Flag[] some, Flag more) {
         Flag[] all = Arrays.copyOf(some, some.length + 1);
@@ -142,6 +148,17 @@ public final class PubSubCommands {
         @Override
         public Reply fromTable(KeyspaceView keys) {
             return new Reply.Array(SubscriberCommands.names(keys, kind.toTopicKind(), glob, SubscriberTable.ALL_NODES));
+        }
+
+        @Override
+        public Reply inScript(KeyspaceView keys, Permissions caller) {
+            Reply reply = inScript(keys);
+            boolean hidesKeys = keys.featureLevel() >= FeatureLevels.LEVEL_4 && caller.arePublicIn(keys.database());
+            return hidesKeys && reply instanceof Reply.Array names
+                    ? new Reply.Array(names.items().stream()
+                            .filter(name -> !namesKey(((Reply.Bulk) name).bytes()))
+                            .toList())
+                    : reply;
         }
     }
 
