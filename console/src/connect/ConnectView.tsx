@@ -40,7 +40,8 @@ function TokenRights(): ReactNode {
     <p className="field-hint">
       Unless ACL rules say otherwise, the standard token reads and writes all keys, topics and the queue.{" "}
       {topics === undefined
-        ? "A read-only token reads all keys, topics and change feeds, and can find the names of keys: keep it secret."
+        ? "A read-only token reads all keys and ordinary topics, and can find the names of keys: keep it secret. " +
+          "It reads change feeds once its user has the ACL rule +scan."
         : `The read-only token reads any key whose name it knows, but cannot list keys. ${READ_ONLY_TOPICS[topics]} ` +
           "The owner can change its right to topics under Settings, Access."}
     </p>

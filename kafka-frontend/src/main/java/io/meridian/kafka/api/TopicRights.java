@@ -12,6 +12,11 @@ public interface TopicRights {
 
     boolean mayConsume(String topic);
 
+    /** Whether the user may see change feeds, which show the names of keys, among the topics that it may consume. */
+    default boolean mayReadFeeds() {
+        return true;
+    }
+
     /** Also allows the automatic creation of the topic. */
     boolean mayProduce(String topic);
 

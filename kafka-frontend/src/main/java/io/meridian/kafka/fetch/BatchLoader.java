@@ -137,6 +137,9 @@ final class BatchLoader {
                 // Consumers report this error, whereas they would retry any other one silently and forever.
                 return FetchedBatches.failed(Errors.CORRUPT_MESSAGE);
             }
+            if (!session.rights().mayReadFeeds() && Batches.hasFeedRecords(batches)) {
+                return FetchedBatches.failed(Errors.TOPIC_AUTHORIZATION_FAILED);
+            }
             if (!batches.isEmpty() && !Batches.hasRecordFrom(batches, position.offset())) {
                 long endOffset =
                         BatchHeader.of(Batches.split(batches).getLast()).endOffset();

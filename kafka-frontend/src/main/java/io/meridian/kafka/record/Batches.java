@@ -56,6 +56,35 @@ public final class Batches {
         return last;
     }
 
+    /**
+     * Whether a run of complete batches has one that a change feed wrote. Only its form tells, if the feed ended below
+     * feature level 4 or a node of version 0.3.0 has located it.
+     */
+    public static boolean hasFeedRecords(Bytes stored) {
+        return split(stored).stream().anyMatch(Batches::isOfFeed);
+    }
+
+    private static boolean isOfFeed(Bytes batch) {
+        if (isCompressed(batch) || BatchHeader.of(batch).producerId() != BatchHeader.NO_PRODUCER) {
+            return false;
+        }
+        try (RecordCursor cursor = RecordCursor.open(batch)) {
+            if (!cursor.next()) {
+                return false;
+            }
+            TopicRecord first = cursor.read();
+            List<String> headers = first.headers().stream()
+                    .limit(2)
+                    .map(header -> header.name().toString())
+                    .toList();
+            // A removed key and a reset have no type.
+            return headers.equals(List.of("events", "type"))
+                    || (headers.equals(List.of("events"))
+                            && (first.value() == null
+                                    || (first.key() != null && first.key().isEmpty())));
+        }
+    }
+
     /** Whether a transaction's marker commits it, rather than aborting it. */
     public static boolean isCommit(Bytes controlBatch) {
         try (RecordCursor cursor = RecordCursor.open(controlBatch)) {

@@ -12,34 +12,30 @@ import io.meridian.router.common.Access;
 /**
  * Derives an ACL user's rights from what it may do with a stream at the key {@code topic:<name>},
  * {@code group:<name>} or {@code transaction:<id>}.
- *
- * @param isPublic whether anybody may have the user's token. A commit would then let anybody make a consumer skip
- *     records
- * @param readsTopics false if the database's owner has withdrawn the user's right to topics
  */
-record KeyRights(Permissions permissions, CommandTable commands, boolean isPublic, boolean readsTopics)
-        implements TopicRights {
-    static KeyRights of(Access access, CommandTable commands) {
-        boolean isPublic = access.isPublic();
-        return new KeyRights(
-                access.permissions(), commands, isPublic, !isPublic || grantOf(access) != ReadOnlyTopics.NO_TOPICS);
+record KeyRights(Access access, CommandTable commands) implements TopicRights {
+    /** A read-only token needs the owner's grant, or the right to list keys. */
+    @Override
+    public boolean mayReadFeeds() {
+        return access.permissions().allowsEverything()
+                || access.definition().users().stream()
+                        .noneMatch(user -> user.isReadOnly() && user.name().equals(access.user()))
+                || grant() == ReadOnlyTopics.ALL_TOPICS
+                || allows("SCAN", "0");
     }
 
-    /** Whether change feeds are hidden from the user: they show the names of keys, which it may not list. */
-    static boolean hidesFeeds(Access access) {
-        return access.isPublic() && grantOf(access) != ReadOnlyTopics.ALL_TOPICS;
-    }
-
-    private static ReadOnlyTopics grantOf(Access access) {
+    /** The topics that the owner lets the public token read. */
+    private ReadOnlyTopics grant() {
         return access.definition()
                 .record()
+                .filter(_ -> access.isPublic())
                 .map(DatabaseRecord::getReadOnlyTopics)
                 .orElse(ReadOnlyTopics.ORDINARY);
     }
 
     @Override
     public boolean mayConsume(String topic) {
-        return readsTopics && allows("XRANGE", "topic:" + topic, "-", "+");
+        return grant() != ReadOnlyTopics.NO_TOPICS && allows("XRANGE", "topic:" + topic, "-", "+");
     }
 
     @Override
@@ -55,12 +51,13 @@ record KeyRights(Permissions permissions, CommandTable commands, boolean isPubli
 
     @Override
     public boolean mayUseGroup(String group) {
-        return !isPublic && mayMonitorGroup(group);
+        // With a public token, a commit would let anybody make a consumer skip records.
+        return !access.isPublic() && mayMonitorGroup(group);
     }
 
     @Override
     public boolean mayMonitorGroup(String group) {
-        return readsTopics && allows("XRANGE", "group:" + group, "-", "+");
+        return grant() != ReadOnlyTopics.NO_TOPICS && allows("XRANGE", "group:" + group, "-", "+");
     }
 
     @Override
@@ -74,6 +71,7 @@ record KeyRights(Permissions permissions, CommandTable commands, boolean isPubli
     }
 
     private boolean allows(String... words) {
+        Permissions permissions = access.permissions();
         if (permissions.allowsEverything()) {
             return true;
         }

@@ -75,7 +75,7 @@ public final class RoutedTopicSession implements TopicSession {
         return access.definition()
                 .kafkaCredential(access.user())
                 .<TopicRights>map(CredentialRights::new)
-                .orElseGet(() -> KeyRights.of(access, router.commands()));
+                .orElseGet(() -> new KeyRights(access, router.commands()));
     }
 
     @Override
@@ -158,7 +158,7 @@ public final class RoutedTopicSession implements TopicSession {
     /** Decodes the result on the caller's thread, so that a large one does not delay the event loop. */
     private <R> R await(TopicOperation<R> operation, Args line, Consistency level) {
         // The read itself leaves feeds out, because a topic may get one after any earlier check.
-        boolean hidesFeeds = operation instanceof TopicOperation.Read && KeyRights.hidesFeeds(access());
+        boolean hidesFeeds = operation instanceof TopicOperation.Read && !rights().mayReadFeeds();
         return TopicCommands.resultOf(
                 operation,
                 execute(hidesFeeds ? TopicCommands.withoutFeeds(line) : line, level)

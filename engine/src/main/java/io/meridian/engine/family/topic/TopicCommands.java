@@ -4,7 +4,6 @@ package io.meridian.engine.family.topic;
 import static io.meridian.engine.family.operation.OperationCommands.decoded;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.command.Command;
@@ -26,8 +25,11 @@ public final class TopicCommands {
     private static final OperationCommands COMMANDS = new OperationCommands("TOPIC");
     private static final Codec<TopicLimits> LIMITS = Codec.of(TopicLimits.class);
 
-    /** Precedes the name of a read that must not see change feeds. Version 0.3.0 refuses such a name. */
-    private static final String WITHOUT_FEEDS = "WithoutFeeds.";
+    /**
+     * Replaces the quotas, which no read uses, in a read that must not see change feeds. Version 0.3.0 ignores it,
+     * whereas it would refuse a new name or argument.
+     */
+    private static final TopicLimits WITHOUT_FEEDS = new TopicLimits(-1, 0);
 
     public static final List<Command> ALL = Stream.concat(
                     COMMANDS.declare(TopicOperations.TYPES, 5, TopicCommands::read, TopicCommands::write).stream(),
@@ -56,11 +58,7 @@ public final class TopicCommands {
     /** Changes the command of a read, so that topics with the records of a change feed do not exist for it. */
     public static Args withoutFeeds(Args read) {
         return Args.of(List.of(
-                read.bytesAt(0),
-                read.bytesAt(1),
-                Bytes.of(WITHOUT_FEEDS + read.textAt(2)),
-                read.bytesAt(3),
-                read.bytesAt(4)));
+                read.bytesAt(0), read.bytesAt(1), read.bytesAt(2), read.bytesAt(3), LIMITS.encode(WITHOUT_FEEDS)));
     }
 
     /** Builds the command that counts as one read, and never leaves the client's node. */
@@ -101,26 +99,24 @@ public final class TopicCommands {
     }
 
     private static Command.Query read(Args args) {
-        String name = args.textAt(2);
-        boolean hidesFeeds = name.startsWith(WITHOUT_FEEDS);
-        Call<?> call = Call.of(hidesFeeds ? name.substring(WITHOUT_FEEDS.length()) : name, args);
-        return keys -> call.answer(keys, hidesFeeds);
+        Call<?> call = Call.of(args);
+        return call::answer;
     }
 
     private static Command.Mutation write(Args args) {
-        Call<?> call = Call.of(args.textAt(2), args);
+        Call<?> call = Call.of(args);
         return (keys, _) -> call.apply(keys);
     }
 
     private record Call<R>(TopicOperation<R> operation, TopicLimits limits) {
-        static Call<?> of(String name, Args args) {
-            return decoded(
-                    () -> new Call<>(TopicOperations.decode(name, args.bytesAt(3)), LIMITS.decode(args.bytesAt(4))));
+        static Call<?> of(Args args) {
+            return decoded(() -> new Call<>(
+                    TopicOperations.decode(args.textAt(2), args.bytesAt(3)), LIMITS.decode(args.bytesAt(4))));
         }
 
-        Reply answer(KeyspaceView keys, boolean hidesFeeds) {
+        Reply answer(KeyspaceView keys) {
             TopicState state = stateOf(keys, limits);
-            if (hidesFeeds) {
+            if (limits.equals(WITHOUT_FEEDS)) {
                 state.hideFeeds();
             }
             return new Reply.Bulk(TopicOperations.resultCodecOf(operation).encode(operation.run(state)));
