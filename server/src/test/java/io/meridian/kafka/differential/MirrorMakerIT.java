@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class MirrorMakerIT {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 1);
+    private static final List<String> GROUPS = List.of("billing", "connect-sink");
+    private static final List<String> OTHER_TOPICS = List.of("billing.internal", "stock.replica", "device-heartbeats");
 
     @RegisterExtension
     final KafkaFixture kafka = new KafkaFixture();
@@ -53,13 +55,13 @@ class MirrorMakerIT {
                         target.with("group.id", "billing").consumer();
                 Admin admin = target.admin()) {
             fill(new KafkaClients(source.address(), Map.of()));
+            String guide = Files.readString(Path.of("../docs/kafka-migration.md"));
             Path properties = Files.writeString(
                     folder.resolve("mm2.properties"),
-                    Files.readString(Path.of("../docs/kafka-migration.md"))
-                            .split("```(properties)?", -1)[1]
+                    guide.split("```(properties)?", -1)[1]
                             .replace("kafka.example.com:9092", source.address())
                             .replace("meridian.example.com:9092", target.bootstrap())
-                            .replace("\"default\"", '"' + tenant.name() + '"')
+                            .replace("DATABASE", tenant.name())
                             .replace("TOKEN", tenant.token()));
             Path log = folder.resolve("mirror.log");
             ProcessBuilder command = new ProcessBuilder(
@@ -72,7 +74,7 @@ class MirrorMakerIT {
                 long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
                 while (!isAtEnd(admin)) {
                     assertThat(!mirror.waitFor(500, TimeUnit.MILLISECONDS) && System.nanoTime() - deadline < 0)
-                            .as("MirrorMaker translates the group's position:%n%s", Files.readString(log))
+                            .as("MirrorMaker translates the groups' positions:%n%s", Files.readString(log))
                             .isTrue();
                 }
             } finally {
@@ -90,15 +92,27 @@ class MirrorMakerIT {
             ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, ORDERS.topic());
             assertThat(admin.describeConfigs(List.of(topic)).all().get().values())
                     .allMatch(config -> config.get("retention.ms").value().equals("-1"));
+
+            String lastStep = guide.substring(guide.indexOf("\n4. "), guide.indexOf("| What differs"));
+            assertThat(admin.listTopics().names().get())
+                    .as("the topics that the last step does not delete")
+                    .filteredOn(name -> !lastStep.contains('`' + name + '`'))
+                    // RealBroker creates "barrier".
+                    .containsExactlyInAnyOrder("barrier", "orders", "billing.internal", "stock.replica", "kafka.device-heartbeats");
         }
     }
 
     private static boolean isAtEnd(Admin admin) throws Exception {
-        OffsetAndMetadata position = admin.listConsumerGroupOffsets("billing")
-                .partitionsToOffsetAndMetadata()
-                .get()
-                .get(ORDERS);
-        return position != null && position.offset() == 2;
+        for (String group : GROUPS) {
+            OffsetAndMetadata position = admin.listConsumerGroupOffsets(group)
+                    .partitionsToOffsetAndMetadata()
+                    .get()
+                    .get(ORDERS);
+            if (position == null || position.offset() != 2) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static void fill(KafkaClients source) throws Exception {
@@ -109,6 +123,7 @@ class MirrorMakerIT {
                             List.of(new NewTopic(ORDERS.topic(), 2, (short) 1).configs(Map.of("retention.ms", "-1"))))
                     .all()
                     .get();
+            admin.createTopics(OTHER_TOPICS.stream().map(name -> new NewTopic(name, 1, (short) 1)).toList()).all().get();
             producer.initTransactions();
             long offset = 0;
             for (String value : List.of("first", "aborted", "last")) {
@@ -122,9 +137,11 @@ class MirrorMakerIT {
                     producer.commitTransaction();
                 }
             }
-            admin.alterConsumerGroupOffsets("billing", Map.of(ORDERS, new OffsetAndMetadata(offset + 1)))
+            for (String group : GROUPS) {
+            admin.alterConsumerGroupOffsets(group, Map.of(ORDERS, new OffsetAndMetadata(offset + 1)))
                     .all()
                     .get();
+            }
         }
     }
 }
