@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * The settings of topics and of the Kafka port.
@@ -129,6 +130,27 @@ public record KafkaSettings(
     private static <T> Setting<T> own(Setting<T> general, SettingType<T> type) {
         return Setting.optional(
                 "databases.<database>." + general.name(), type, "Replaces `" + general.name() + "` for this database.");
+    }
+
+    /** Reports each invalid combination of values, with the path of a setting. */
+    static void check(Values values, BiConsumer<String, String> report) {
+        long requestBytes = values.get(Settings.REQUEST_BYTES);
+        if (values.find(MESSAGE_BYTES).orElse(0L) >= requestBytes) {
+            report.accept(MESSAGE_BYTES.name(), mustBeLessThan(Settings.REQUEST_BYTES.name(), requestBytes));
+        }
+        for (String database : values.keysUnder("databases")) {
+            long own = values.find(DatabaseSettings.REQUEST_BYTES, database).orElse(requestBytes);
+            long limit = Math.min(own, requestBytes);
+            if (values.find(OWN_MESSAGE_BYTES, database).orElse(0L) >= limit) {
+                String name = own < requestBytes ? DatabaseSettings.REQUEST_BYTES.at(database) : Settings.REQUEST_BYTES.name();
+                report.accept(OWN_MESSAGE_BYTES.at(database), mustBeLessThan(name, limit));
+            }
+        }
+    }
+
+    private static String mustBeLessThan(String limit, long bytes) {
+        return "must be less than '" + limit + "' (" + bytes + " bytes), because a batch must fit into one request: "
+                + "lower it, or raise that limit";
     }
 
     static KafkaSettings of(Values values, Map<NodeId, HostPort> addresses) {

@@ -110,6 +110,7 @@ final class NodeConfigBuilder {
         BackupSettingsReader.check(values, this::report);
         AccessSettings.check(values, this::report);
         QueueSettings.check(values, this::report);
+        KafkaSettings.check(values, this::report);
         ManagementSettings.check(values, this::report, (path, message) -> warn(warnings, path, message));
         var _ = CatalogSettings.of(values, folder, this::report);
         if (values.get(Settings.SESSION_WAIT).compareTo(values.get(Settings.REQUEST_TIMEOUT)) >= 0) {

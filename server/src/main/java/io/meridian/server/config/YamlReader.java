@@ -69,9 +69,7 @@ final class YamlReader {
         try {
             new Yaml(options).composeAll(new StringReader(yaml)).forEach(documents::add);
         } catch (MarkedYAMLException e) {
-            // The exception's own message quotes the line, which may contain a token.
-            String hint = yaml.contains("${") ? ". Note that ${...} is not expanded: use token-env for a token" : "";
-            problems.add(new Problem(where(e.getProblemMark()), "invalid YAML: " + e.getProblem() + hint));
+            problems.add(new Problem(where(e.getProblemMark()), "invalid YAML: " + causeOf(e, yaml)));
             return;
         } catch (YAMLException e) {
             problems.add(new Problem(file, "unsupported YAML: " + e.getMessage()));
@@ -83,6 +81,15 @@ final class YamlReader {
         } else if (!documents.isEmpty()) {
             readSection("", Schema.root(settings), documents.getFirst());
         }
+    }
+
+    /** The exception's own message quotes the line, which may contain a token. */
+    private static String causeOf(MarkedYAMLException e, String yaml) {
+        if ("while scanning an alias".equals(e.getContext())) {
+            return "a value that starts with * must be in quotes, like \"*.example.com\"";
+        }
+        String hint = yaml.contains("${") ? ". Note that ${...} is not expanded: use token-env for a token" : "";
+        return e.getProblem() + hint;
     }
 
     private void readSection(String path, Schema.Section section, Node node) {

@@ -100,6 +100,14 @@ final class QueueSettingsTest {
     }
 
     @Test
+    void anUnquotedWildcardIsRefusedWithTheRemedy() {
+        for (String rules : new String[] {"\n      - *.svc.local", "[*.svc.local]", "*.svc.local", "*"}) {
+            assertThat(problems("", "queue:\n  destinations:\n    allow: " + rules))
+                    .isEqualTo("invalid YAML: a value that starts with * must be in quotes, like \"*.example.com\"");
+        }
+    }
+
+    @Test
     void invalidSettingsAreRefusedWithTheCause() throws ConfigException {
         assertThat(problems("", "queue: {destinations: {allow: '10.0.0.0/8, 10.0.0.0/33'}}"))
                 .startsWith("'queue.destinations.allow' is refused: invalid destination rule '10.0.0.0/33'");
