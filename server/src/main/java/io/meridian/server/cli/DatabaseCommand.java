@@ -146,12 +146,19 @@ public final class DatabaseCommand implements Runnable {
         @Option(names = "--name", paramLabel = "NAME", description = "Its new name. Addresses and tokens stay.")
         private @Nullable String name;
 
+        @Option(
+                names = "--read-only-topics",
+                paramLabel = "TOPICS",
+                description = "The topics that the read-only token reads: none, ordinary, or all, which includes "
+                        + "change feeds.")
+        private @Nullable String readOnlyTopics;
+
         @Mixin
         private DatabaseFlags flags = new DatabaseFlags();
 
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
-            ObjectNode body = bodyOf(flags, this).put("database_name", name).removeNulls();
+            ObjectNode body = bodyOf(flags, this).put("database_name", name).put("read_only_topics", readOnlyTopics).removeNulls();
             if (body.isEmpty()) {
                 throw usageError("give at least one setting to change");
             }
