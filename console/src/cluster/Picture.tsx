@@ -5,7 +5,7 @@ import { frameOf, hasLineLabels, layOut, lineBetween, linkWithin, nodePoints, sh
 import type { Disc, Layout, Line, Point } from "./geometry";
 import { NodeMark } from "./NodeMark";
 import { summarize, type RegionSummary } from "./regions";
-import { REPLICA_LOOKS, ROLE_LABELS } from "./states";
+import { lookOf, ROLE_LABELS } from "./states";
 import { replicaOn, type ClusterNode, type Group, type Region, type Replica } from "./status";
 
 /** SVG cannot size a box to its text, so the width of a character is estimated. */
@@ -52,7 +52,7 @@ function troubleOf(node: ClusterNode, replica?: Replica): "silent" | "unhealthy"
   if (!node.responds) {
     return "silent";
   }
-  return node.problem !== undefined || (replica && replica.state !== "healthy") ? "unhealthy" : undefined;
+  return lookOf(node, replica).tone === "success" ? undefined : "unhealthy";
 }
 
 interface RegionProps {
@@ -86,7 +86,7 @@ function RegionDisc({ region, group, summary, disc, layout }: RegionProps): Reac
         <g key={node.name} transform={at(point)}>
           <title>
             {replica
-              ? `${node.name}: ${ROLE_LABELS[replica.role]}, ${REPLICA_LOOKS[replica.state].label}`
+              ? `${node.name}: ${ROLE_LABELS[replica.role]}, ${lookOf(node, replica).label}`
               : `${node.name}: No replica${node.responds ? "" : ", Unreachable"}`}
           </title>
           <NodeMark role={replica?.role} trouble={trouble} radius={layout.nodeRadius} label={label} />

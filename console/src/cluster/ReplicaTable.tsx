@@ -7,7 +7,7 @@ import { Age } from "./Age";
 import { Figure } from "./Figure";
 import type { History, Sighting } from "./history";
 import { formatStaleness } from "./regions";
-import { REPLICA_LOOKS, ROLE_LABELS, StateBadge } from "./states";
+import { lookOf, ROLE_LABELS, StateBadge } from "./states";
 import { replicaOn, type ClusterNode, type Group, type Replica } from "./status";
 
 function Role({ replica }: { replica?: Replica }): ReactNode {
@@ -42,7 +42,7 @@ function Row({ node, region, group, sighting }: RowProps): ReactNode {
         <Role replica={replica} />
       </td>
       <td>
-        <StateBadge look={REPLICA_LOOKS[replica?.state ?? (node.responds ? "healthy" : "silent")]} />
+        <StateBadge look={lookOf(node, replica)} />
         {!node.responds && (
           <span className="cluster-row-note small">
             {sighting ? (

@@ -2,7 +2,7 @@
 import { CircleCheck, CircleSlash, CircleX, Hourglass, TriangleAlert, WifiOff, type LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { Badge, type Tone } from "../ui/layout";
-import type { Group, Replica } from "./status";
+import type { ClusterNode, Group, Replica } from "./status";
 
 /** How a state is shown. Each has words and an icon besides its colour. */
 export interface Look {
@@ -19,6 +19,14 @@ export const REPLICA_LOOKS: Record<Replica["state"], Look> = {
   stopped: { label: "Stopped", tone: "danger", icon: CircleX },
   silent: { label: "Unreachable", tone: "danger", icon: WifiOff },
 };
+
+const UNHEALTHY: Look = { label: "Unhealthy", tone: "warning", icon: TriangleAlert };
+
+/** A problem of the node, such as full memory, also shows if its replica is healthy. */
+export function lookOf(node: Pick<ClusterNode, "responds" | "problem">, replica?: Pick<Replica, "state">): Look {
+  const state = replica?.state ?? (node.responds ? "healthy" : "silent");
+  return state === "healthy" && node.problem !== undefined ? UNHEALTHY : REPLICA_LOOKS[state];
+}
 
 export const GROUP_LOOKS: Record<Group["state"], Look> = {
   healthy: REPLICA_LOOKS.healthy,
