@@ -430,7 +430,8 @@ final class DatabaseApiIT {
                 .contains("cli (it-s-touch", "noeviction", "linearizable over REST");
         assertThat(meridian("list", "--search=pwned").output()).hasLineCount(2).contains(idOf(database) + "  cli ");
         assertThat(meridian("show", idOf(database), "--json").output()).contains("\"consistent\" : true");
-        assertThat(meridian("update", "cli", "--read-only-topics=none", "--json").output())
+        assertThat(meridian("update", "cli", "--read-only-topics=none", "--json")
+                        .output())
                 .contains("\"read_only_topics\" : \"none\"");
         assertThat(meridian("rotate-tokens", "cli").output()).contains("mdb_").isNotEqualTo(created.output());
         assertThat(meridian("update", "cli", "--plan=gold"))

@@ -158,7 +158,10 @@ public final class DatabaseCommand implements Runnable {
 
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
-            ObjectNode body = bodyOf(flags, this).put("database_name", name).put("read_only_topics", readOnlyTopics).removeNulls();
+            ObjectNode body = bodyOf(flags, this)
+                    .put("database_name", name)
+                    .put("read_only_topics", readOnlyTopics)
+                    .removeNulls();
             if (body.isEmpty()) {
                 throw usageError("give at least one setting to change");
             }

@@ -142,7 +142,9 @@ public record KafkaSettings(
             long own = values.find(DatabaseSettings.REQUEST_BYTES, database).orElse(requestBytes);
             long limit = Math.min(own, requestBytes);
             if (values.find(OWN_MESSAGE_BYTES, database).orElse(0L) >= limit) {
-                String name = own < requestBytes ? DatabaseSettings.REQUEST_BYTES.at(database) : Settings.REQUEST_BYTES.name();
+                String name = own < requestBytes
+                        ? DatabaseSettings.REQUEST_BYTES.at(database)
+                        : Settings.REQUEST_BYTES.name();
                 report.accept(OWN_MESSAGE_BYTES.at(database), mustBeLessThan(name, limit));
             }
         }

@@ -98,7 +98,8 @@ class MirrorMakerIT {
                     .as("the topics that the last step does not delete")
                     .filteredOn(name -> !lastStep.contains('`' + name + '`'))
                     // RealBroker creates "barrier".
-                    .containsExactlyInAnyOrder("barrier", "orders", "billing.internal", "stock.replica", "kafka.device-heartbeats");
+                    .containsExactlyInAnyOrder(
+                            "barrier", "orders", "billing.internal", "stock.replica", "kafka.device-heartbeats");
         }
     }
 
@@ -123,7 +124,11 @@ class MirrorMakerIT {
                             List.of(new NewTopic(ORDERS.topic(), 2, (short) 1).configs(Map.of("retention.ms", "-1"))))
                     .all()
                     .get();
-            admin.createTopics(OTHER_TOPICS.stream().map(name -> new NewTopic(name, 1, (short) 1)).toList()).all().get();
+            admin.createTopics(OTHER_TOPICS.stream()
+                            .map(name -> new NewTopic(name, 1, (short) 1))
+                            .toList())
+                    .all()
+                    .get();
             producer.initTransactions();
             long offset = 0;
             for (String value : List.of("first", "aborted", "last")) {
@@ -138,9 +143,9 @@ class MirrorMakerIT {
                 }
             }
             for (String group : GROUPS) {
-            admin.alterConsumerGroupOffsets(group, Map.of(ORDERS, new OffsetAndMetadata(offset + 1)))
-                    .all()
-                    .get();
+                admin.alterConsumerGroupOffsets(group, Map.of(ORDERS, new OffsetAndMetadata(offset + 1)))
+                        .all()
+                        .get();
             }
         }
     }
