@@ -36,6 +36,26 @@ check("a resumed run repeats no call, step or wait that ended after the failure"
   assert.deepEqual([receiver.received("/slow").length, steps], [1, 1]);
 });
 
+check("a resumed run waits for a step that is still executing", async () => {
+  let steps = 0;
+  let isRepaired = false;
+  let hasResumed = false;
+  const url = host((context) =>
+    Promise.all([
+      context.run("slow", async () => (++steps, await until("the resumed run", () => hasResumed), "done")),
+      context.run("broken", async () => {
+        await until("the other step", () => steps);
+        assert.ok(isRepaired);
+        return (hasResumed = true);
+      }),
+    ]),
+  );
+  const { dlqId } = await ended(await start(url));
+  isRepaired = true;
+  const { workflowRunId } = (await api("POST", `/v2/workflows/dlq/resume/${dlqId}`)).json;
+  assert.deepEqual([resultOf(await ended(workflowRunId)), steps], [["done", true], 1]);
+});
+
 check("the failure function gets a long error whole, and the start of a huge one", async () => {
   for (const message of ["e".repeat(33_000), 'a"\u0001'.repeat(200_000)]) {
     let given;

@@ -25,7 +25,7 @@ class WorkflowIT {
 
     @Test
     void failedRunsKeepLateResultsAndReportLongErrors() throws Exception {
-        queue.runChecks("qstash-workflow-failures.mjs", 6);
+        queue.runChecks("qstash-workflow-failures.mjs", 7);
     }
 
     @Test
