@@ -82,7 +82,7 @@ public final class ClockJumps {
     private void correct(Alarm alarm, long millis) {
         switch (alarm.kind()) {
             case MESSAGE -> queue.messages().correctWait(alarm.number());
-            case LEASE -> new Leases(queue, alarm.number()).correct();
+            case LEASE -> Lease.of(queue, alarm).correct();
             case LANE -> queue.lanes().save(queue.lanes().find(alarm.name()).orElseThrow());
             case DEDUPLICATION -> queue.publisher().correctWindow(alarm.name());
             case FIFO_DELETION, CLOCK_CORRECTION -> queue.alarms().move(alarm, millis, queue.nowMillis() + 1);

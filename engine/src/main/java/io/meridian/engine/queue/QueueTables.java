@@ -57,10 +57,10 @@ public final class QueueTables {
     /** The names of the lanes that can send now, by turn. */
     static final Table<String> TURNS = Table.of(12, String.class);
 
-    /** By holder. */
-    static final Table<Leases.Lease> LEASES = Table.of(13, Leases.Lease.class);
+    /** By lease id. */
+    static final Table<Lease.Stored> LEASES = Table.of(13, Lease.Stored.class);
 
-    /** The claims of ACTIVE messages, by holder and number. */
+    /** The claims of ACTIVE messages, by lease id and number. */
     static final Table<Claim> CLAIMS = Table.of(14, Claim.class);
 
     /** By deduplication id. */

@@ -91,7 +91,7 @@ public record Sync(
                 case MESSAGE -> queue.messages().schedule(queue.messages().get(alarm.number()));
                 case LEASE -> {
                     // This holder is evidently alive, and renews its lease afterwards.
-                    if (!own.isOwn(alarm.number()) && new Leases(queue, alarm.number()).expire(graceMillis)) {
+                    if (!own.isOwn(alarm.number()) && Lease.of(queue, alarm).expire(graceMillis)) {
                         expiredLeases++;
                     }
                 }

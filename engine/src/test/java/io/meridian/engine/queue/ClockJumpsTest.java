@@ -105,6 +105,16 @@ class ClockJumpsTest {
     }
 
     @Test
+    void fifoLeaseOfADeadHolderKeepsItsShorterDuration() {
+        queue.redis.pass(JUMP);
+        queue.publish(spec("a").withQueue("line"));
+        assertThat(queue.sync(TestQueue.HOLDER + 1, 1).claims()).hasSize(1);
+        correctClock();
+
+        assertThat(claimAfterExactly(Sync.FIFO_LEASE_MILLIS)).hasSize(1);
+    }
+
+    @Test
     void rateWindowEnds() {
         queue.redis.pass(JUMP);
         MessageSpec limited = spec("a").withFlowControl(Optional.of(new FlowControl("key", 0, 1, 1_000)));

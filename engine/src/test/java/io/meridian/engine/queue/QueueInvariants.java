@@ -128,10 +128,10 @@ final class QueueInvariants {
     }
 
     private void checkLeases() {
-        List<Tables.Row<Leases.Lease>> leases =
+        List<Tables.Row<Lease.Stored>> leases =
                 tables.rows(QueueTables.LEASES, Key.ROOT).toList();
         assertThat(countOf(Alarm.Kind.LEASE)).isEqualTo(leases.size());
-        for (Tables.Row<Leases.Lease> lease : leases) {
+        for (Tables.Row<Lease.Stored> lease : leases) {
             assertThat(timesOf(Alarm.of(Alarm.Kind.LEASE, lease.key().firstNumber())))
                     .containsExactly(lease.value().untilMillis());
         }

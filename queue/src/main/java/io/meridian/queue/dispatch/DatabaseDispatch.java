@@ -46,6 +46,8 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     /** How often the alarms of a database are handled while it can claim nothing for lack of capacity. */
     private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long RECONCILE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** The least delay after which a claim with a rate limit counts as stale. */
     private static final long STALE_MILLIS_MIN = 500;
 
@@ -58,7 +60,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     private final DispatchContext node;
     private final ClaimBatchSize batchSize;
     private final Requests requests;
-    private final LeaseTimer lease = new LeaseTimer();
+    private final LeaseTimer ordinaryLease = new LeaseTimer(Sync.LEASE_MILLIS, 5_000, 1_000);
+    private final LeaseTimer fifoLease = new LeaseTimer(Sync.FIFO_LEASE_MILLIS, 1_000, 500);
+    private final List<LeaseTimer> leases = List.of(ordinaryLease, fifoLease);
     private final Runnable advance = this::advance;
 
     private Database database;
@@ -68,6 +72,15 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     private boolean isDue;
     private long dueSinceNanos;
     private long alarmsHandledNanos = System.nanoTime() - STARVED_NANOS;
+
+    /**
+     * Starts overdue, so that the first Sync returns any claims that a delayed earlier one made. A holder never expires
+     * its own lease.
+     */
+    private long reconciledNanos = System.nanoTime() - RECONCILE_NANOS;
+
+    /** Whether a Sync may have claimed messages of which the dispatcher has not heard. */
+    private boolean isInDoubt;
 
     /** Whether it is waiting for a wake, for its outbox, for the result, or for the end of a backoff. */
     private boolean isBusy;
@@ -114,17 +127,12 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
     /** Call it a few times a second. It keeps the lease, and resumes what has waited for time or capacity. */
     void check() {
-        if (requests.hasRunning() && lease.abandonIfEnding()) {
-            LOG.warn("database {}: aborting its deliveries, because their lease cannot be renewed", database.name());
-            node.stats.abandonedLeases.incrementAndGet();
-            requests.abortAll();
-        }
-        if (requests.hasRunningFifo() && lease.abandonFifoIfEnding()) {
-            LOG.warn(
-                    "database {}: aborting its FIFO deliveries, because their lease cannot be renewed",
-                    database.name());
-            node.stats.abandonedLeases.incrementAndGet();
-            requests.abortFifo();
+        for (LeaseTimer lease : leases) {
+            if (requests.hasRunning(lease) && lease.abandonIfEnding()) {
+                LOG.warn("database {}: aborting deliveries, because their lease cannot be renewed", database.name());
+                node.stats.abandonedLeases.incrementAndGet();
+                requests.abort(lease);
+            }
         }
         requests.failSlowBodiesIfInTheWay();
         advance();
@@ -159,9 +167,14 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     }
 
     private boolean isRenewalDue() {
-        return lease.isInDoubt()
-                || (!requests.isEmpty() && lease.mustReconcile())
-                || (lease.mustRenewFifo() && requests.hasRunningFifo());
+        return isInDoubt
+                || (!requests.isEmpty() && mustReconcile())
+                || leases.stream().anyMatch(lease -> lease.mustRenew() && requests.hasRunning(lease));
+    }
+
+    /** Whether it is time to list the held claims, which also reveals those that have been canceled. */
+    private boolean mustReconcile() {
+        return isInDoubt || System.nanoTime() - reconciledNanos >= RECONCILE_NANOS;
     }
 
     private boolean mustReport() {
@@ -222,7 +235,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
     /** Whether the group has, or may have, claims in this dispatcher's name, or waits for its ticks. */
     boolean hasObligations() {
-        return isSyncing || lease.isInDoubt() || !requests.isEmpty() || !ticks.isEmpty();
+        return isSyncing || isInDoubt || !requests.isEmpty() || !ticks.isEmpty();
     }
 
     /** Whether it has nothing to do, and may be forgotten. */
@@ -274,7 +287,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
                     node.holder,
                     node.nextSequence(),
                     report,
-                    lease.mustReconcile() ? Optional.of(requests.heldBesides(report)) : Optional.empty(),
+                    mustReconcile() ? Optional.of(requests.heldBesides(report)) : Optional.empty(),
                     grant.requests(),
                     mayClaim,
                     grant.bytes(),
@@ -303,9 +316,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
         private void fail(boolean mayBeApplied, String reason) {
             node.stats.failedSyncs.incrementAndGet();
-            if (mayBeApplied && isClaiming) {
-                lease.doubt();
-            }
+            isInDoubt |= mayBeApplied && isClaiming;
             end();
             retryLater(reason);
         }
@@ -342,7 +353,11 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
         private void accept(Sync.Result result) {
             requests.reported(sync.attempts());
-            lease.renewed(startNanos, sync.held().isPresent());
+            leases.forEach(lease -> lease.renewed(startNanos));
+            if (sync.held().isPresent()) {
+                reconciledNanos = startNanos;
+                isInDoubt = false;
+            }
             result.revoked().forEach(requests::abort);
             node.stats.expiredLeases.addAndGet(result.expiredLeases());
             // Ticks that are dropped here, or whose operation has failed, are handed out again.
@@ -365,7 +380,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         private void start(List<Claim> claims, Optional<ClaimedMessages> read) {
             end();
             SigningKeys keys = read.flatMap(ClaimedMessages::keys).orElse(null);
-            if (keys != null && node.maySend && !isClosed && !lease.isEnding()) {
+            if (keys != null && node.maySend && !isClosed && !ordinaryLease.isEnding()) {
                 node.databasesWithKeys.add(database.id());
                 send(read.orElseThrow(), keys);
             } else if (!claims.isEmpty()) {
@@ -385,14 +400,15 @@ final class DatabaseDispatch implements GroupOutbox.Source {
             messages.unsendable().forEach(requests::addUnsent);
             for (ClaimedMessages.Sendable next : messages.sendable()) {
                 Delivery delivery = next.delivery();
+                LeaseTimer lease = next.hasFifoLease() ? fifoLease : ordinaryLease;
                 if (isStale(delivery, ageMillis)) {
                     hadStaleClaims = true;
                     requests.addUnsent(Attempt.returned(delivery.claim(), 0));
-                } else if (next.hasFifoLease() && lease.isFifoEnding()) {
+                } else if (lease.isEnding()) {
                     requests.addUnsent(Attempt.returned(delivery.claim(), 0));
                 } else {
                     node.stats.lateness().add(TimeUnit.MILLISECONDS.toNanos(next.lateMillis()));
-                    requests.add(next, node.sender.send(database.name(), delivery, keys, policy));
+                    requests.add(delivery, lease, node.sender.send(database.name(), delivery, keys, policy));
                 }
             }
         }

@@ -41,15 +41,15 @@ final class Requests {
         /** How much of the body a callback's message may copy. */
         final long copiedBytes;
 
-        final boolean hasFifoLease;
+        final LeaseTimer lease;
         final long startNanos = System.nanoTime();
 
         /** The body's bytes in the database's share, until the body has been written. */
         long chargedBytes;
 
-        Running(Delivery delivery, boolean hasFifoLease, PendingAttempt pending) {
+        Running(Delivery delivery, LeaseTimer lease, PendingAttempt pending) {
             this.pending = pending;
-            this.hasFifoLease = hasFifoLease;
+            this.lease = lease;
             this.copiedBytes = delivery.message().spec().hasFollowUp() ? delivery.bodyBytes() : 0;
             this.chargedBytes = delivery.chargedBytes();
         }
@@ -70,9 +70,8 @@ final class Requests {
     }
 
     /** Follows a request that has just been started. */
-    void add(ClaimedMessages.Sendable message, PendingAttempt pending) {
-        Delivery delivery = message.delivery();
-        Running request = new Running(delivery, message.hasFifoLease(), pending);
+    void add(Delivery delivery, LeaseTimer lease, PendingAttempt pending) {
+        Running request = new Running(delivery, lease, pending);
         running.put(delivery.claim(), request);
         share.acquire(1, request.chargedBytes);
         stats.inFlight.incrementAndGet();
@@ -124,8 +123,8 @@ final class Requests {
         return !running.isEmpty();
     }
 
-    boolean hasRunningFifo() {
-        return running.values().stream().anyMatch(request -> request.hasFifoLease);
+    boolean hasRunning(LeaseTimer lease) {
+        return running.values().stream().anyMatch(request -> request.lease.equals(lease));
     }
 
     boolean isEmpty() {
@@ -203,8 +202,10 @@ final class Requests {
         }
     }
 
-    void abortFifo() {
-        running.values().stream().filter(request -> request.hasFifoLease).forEach(request -> request.pending.abort());
+    void abort(LeaseTimer lease) {
+        running.values().stream()
+                .filter(request -> request.lease.equals(lease))
+                .forEach(request -> request.pending.abort());
     }
 
     void abortAll() {

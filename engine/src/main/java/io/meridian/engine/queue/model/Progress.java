@@ -7,7 +7,7 @@ package io.meridian.engine.queue.model;
  * @param dueMillis when the next attempt may start
  * @param ticket its place in its lane while it is ready
  * @param claimToken the fencing token of its claim while it is active
- * @param holder the dispatcher that is sending it
+ * @param holder the id of the lease under which it is being sent
  * @param retried how many attempts have failed and been followed by a retry
  * @param interruptions how often its holder's lease has expired since its last complete attempt
  * @param pendingCallbacks how many unfinished messages have this one as their parent
