@@ -11,18 +11,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.metadata.AccessToken;
 import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -36,6 +40,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Logins on the Kafka port, and what ends them. */
 class SaslIT {
@@ -189,8 +194,31 @@ class SaslIT {
         }
     }
 
+    @Test
+    void withATokenKeyUnknownNamesAndConfiguredUsersKeepTheirSalts(@TempDir Path folder) throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(ClusterPlan.oneRegion(1).with(Tenants.TOKEN_KEY));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            Supplier<List<String>> salts = () -> {
+                KafkaFixture.awaitTopics(cluster, "us-1");
+                return Stream.of("nobody", "default/default")
+                        .map(name -> saltAndIterationsFor(KafkaClients.of(cluster, "us-1"), name))
+                        .toList();
+            };
+            List<String> before = salts.get();
+
+            cluster.stop("us-1");
+            cluster.start("us-1");
+
+            assertThat(salts.get()).isEqualTo(before);
+        }
+    }
+
     private String saltAndIterationsFor(String name) {
-        try (RawKafka raw = kafka.clients().raw()) {
+        return saltAndIterationsFor(kafka.clients(), name);
+    }
+
+    private static String saltAndIterationsFor(KafkaClients clients, String name) {
+        try (RawKafka raw = clients.raw()) {
             assertThat(SaslUser.handshake(raw, SHA_256, 1)).isZero();
             byte[] challenge =
                     SaslUser.authenticate(raw, utf8("n,,n=" + name + ",r=abc")).authBytes();

@@ -43,7 +43,7 @@ public final class SaslLogins {
     private final Catalog catalog;
     private final ActiveUsers users;
     private final CatalogRefreshes refreshes;
-    private final Bytes decoyKey = ScramKeys.newSalt();
+    private volatile ScramSalts decoys = new ScramSalts(Optional.empty());
     private volatile Optional<ScramDerivations> derivations = Optional.empty();
 
     /** Tests whether the client has one of a user's passwords. */
@@ -60,8 +60,9 @@ public final class SaslLogins {
         this.refreshes = refreshes;
     }
 
-    /** Makes ACL SETUSER derive SCRAM keys. Call this before clients connect. */
-    public void enable(ScramDerivations background) {
+    /** Makes ACL SETUSER derive SCRAM keys, and sets the salts of unknown names. Call this before clients connect. */
+    public void enable(ScramDerivations background, ScramSalts salts) {
+        decoys = salts;
         derivations = Optional.of(background);
     }
 
@@ -118,7 +119,7 @@ public final class SaslLogins {
 
     /**
      * The salt for a SCRAM login: the one that all passwords have for which the name may stand, or else the common one.
-     * A name without passwords gets a salt too, which stays the same while the node runs.
+     * A name without passwords gets a salt too.
      *
      * @param attempt as for {@link #open(String, String, Predicate)}
      */
@@ -146,8 +147,7 @@ public final class SaslLogins {
             return Scram.SALT;
         }
         if (salts.isEmpty()) {
-            return Bytes.of(Hmac.sha256(decoyKey.toArray(), Bytes.of(login).toArray()))
-                    .slice(0, decoyKey.length());
+            return decoys.of(login);
         }
         return salts.size() == 1 ? salts.iterator().next() : Scram.SALT;
     }

@@ -27,7 +27,8 @@ public record ScramKeys(Bytes encoded) {
      */
     private static final int SHA_256_PASSWORD_BYTES_MAX = 64;
 
-    private static final int SALT_BYTES = 16;
+    public static final int SALT_BYTES = 16;
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     public static Bytes newSalt() {

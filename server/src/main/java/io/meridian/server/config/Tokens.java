@@ -4,6 +4,7 @@ package io.meridian.server.config;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.scram.ScramKeys;
+import io.meridian.router.acl.ScramSalts;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.Values;
 import io.meridian.store.files.FileErrors;
@@ -219,9 +220,12 @@ final class Tokens {
     /** Derives the SCRAM keys of a user's token. That is slow, so only a node with a Kafka port does it. */
     ScramKeys scramKeysOf(String database, String user) {
         String clearText = clearTexts.get(ofUser(database, user));
-        return clearText == null || !values.has(KafkaSettings.LISTEN)
-                ? ScramKeys.NONE
-                : ScramKeys.of(Bytes.of(clearText));
+        if (clearText == null || !values.has(KafkaSettings.LISTEN)) {
+            return ScramKeys.NONE;
+        }
+        ScramSalts salts =
+                new ScramSalts(CatalogSettings.of(values, folder, report).tokenKey());
+        return ScramKeys.of(Bytes.of(clearText), salts.of(database + "/" + user));
     }
 
     AccessToken ofOperator(String name) {

@@ -16,6 +16,7 @@ import io.meridian.management.identity.Account;
 import io.meridian.management.identity.Owners;
 import io.meridian.router.Router;
 import io.meridian.router.acl.ScramDerivations;
+import io.meridian.router.acl.ScramSalts;
 import io.meridian.router.acl.SigningKeys;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
@@ -60,7 +61,7 @@ public final class CatalogParts implements AutoCloseable {
                 config.limits().maxMemoryPolicy());
         settings.tokenKey()
                 .ifPresent(key -> router.credentials().signed().enable(new SigningKeys(key, config.cluster())));
-        router.credentials().sasl().enable(new ScramDerivations());
+        router.credentials().sasl().enable(new ScramDerivations(), new ScramSalts(settings.tokenKey()));
         config.timeouts()
                 .staleCredentials()
                 .ifPresent(router.credentials().users().stalenessLimit()::set);
