@@ -41,10 +41,10 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     private static final int BYTES_PER_MILLI_MIN = 64;
 
     /** The largest factor by which a stream extends its timeouts after its predecessors timed out. */
-    private static final int PATIENCE_MAX = 4;
+    private static final int TIMEOUT_FACTOR_MAX = 4;
 
     /** For how long after a stream is created that factor applies. */
-    private static final long PATIENT_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long TIMEOUT_FACTOR_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The stream's owner. Each method is called at most once, on an event loop or the timer, and must not block. */
     interface Listener {
@@ -66,7 +66,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     private final AtomicLong lastCall = new AtomicLong();
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final long createdNanos = System.nanoTime();
-    private final int initialPatience;
+    private final int initialTimeoutFactor;
     private volatile boolean hasTimedOut;
     private volatile boolean isWelcomed;
     private volatile boolean takesRelayBatches;
@@ -75,20 +75,20 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     private volatile long silentSinceNanos;
     private volatile @Nullable FrameWriter writer;
 
-    /** @param patience see {@link #nextPatience} */
+    /** @param timeoutFactor see {@link #nextTimeoutFactor} */
     OutboundStream(
             ManagedChannel channel,
             Listener listener,
             TransportOptions options,
             TransportCounters counters,
             Executor fallback,
-            int patience) {
+            int timeoutFactor) {
         this.channel = channel;
         this.listener = listener;
         this.options = options;
         this.counters = counters;
         this.fallback = fallback;
-        this.initialPatience = patience;
+        this.initialTimeoutFactor = timeoutFactor;
         this.reader = new FrameReader(options.messageBytesMax(), counters);
     }
 
@@ -96,12 +96,12 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
      * The factor for the timeouts of the link's next stream: doubled if this one timed out. The peer may only be slow,
      * and every new connection makes it slower.
      */
-    int nextPatience() {
-        return hasTimedOut ? Math.min(2 * patience(), PATIENCE_MAX) : 1;
+    int nextTimeoutFactor() {
+        return hasTimedOut ? Math.min(2 * timeoutFactor(), TIMEOUT_FACTOR_MAX) : 1;
     }
 
-    private int patience() {
-        return System.nanoTime() - createdNanos < PATIENT_NANOS ? initialPatience : 1;
+    private int timeoutFactor() {
+        return System.nanoTime() - createdNanos < TIMEOUT_FACTOR_NANOS ? initialTimeoutFactor : 1;
     }
 
     /** Sends the hello. The stream closes itself if no welcome arrives in time. */
@@ -116,7 +116,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
         CoarseTimer.runAfter(timeout.toMillis(), () -> {
             // A peer that has completed the HTTP/2 handshake is slow, not gone. Starting again would repeat its work.
             if (!isWelcomed && channel.getState(false) == ConnectivityState.READY) {
-                Duration more = timeout.multipliedBy(patience());
+                Duration more = timeout.multipliedBy(timeoutFactor());
                 CoarseTimer.runAfter(more.toMillis(), () -> requireWelcome(timeout.plus(more)));
             } else {
                 requireWelcome(timeout);
@@ -268,7 +268,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
         waiting.fail(new InvokeTimeoutException("no reply in " + timeoutMillis + " ms"));
         // A frozen or vanished peer leaves its connection open for minutes.
         long since = silentSinceNanos;
-        Duration silence = options.silence().multipliedBy(patience());
+        Duration silence = options.silence().multipliedBy(timeoutFactor());
         if (since != 0 && System.nanoTime() - since > silence.toNanos()) {
             hasTimedOut = true;
             end(Status.UNAVAILABLE.withDescription("calls time out and nothing was received for " + silence));

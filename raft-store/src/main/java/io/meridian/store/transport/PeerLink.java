@@ -66,7 +66,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
     private volatile @Nullable EventLoop loop;
     private volatile boolean isClosed;
     private boolean isWaiting; // for the backoff before the next attempt
-    private int patience = 1; // of the next stream
+    private int timeoutFactor = 1; // of the next stream
 
     /** The callbacks run on an event loop: after each welcome, and when a welcomed stream closes. */
     PeerLink(
@@ -206,7 +206,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
                 context.options(),
                 context.counters(),
                 context.threads().control(),
-                patience);
+                timeoutFactor);
         stream.opening(opening);
         opening.open(context.self(), peer, trafficClass);
     }
@@ -240,7 +240,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
             }
             levels = NodeFeatureLevels.NONE;
             wasReady = ended.wasWelcomed();
-            patience = ended.nextPatience();
+            timeoutFactor = ended.nextTimeoutFactor();
             if (isClosed) {
                 stream.failed();
             } else {
