@@ -176,9 +176,7 @@ final class Creations {
         record.setFirstGroup(group)
                 .setCreatedMillis(System.currentTimeMillis())
                 .addUsers(UserRecord.newBuilder().setName(User.DEFAULT))
-                .addUsers(UserRecord.newBuilder()
-                        .setName(DatabaseTokens.READ_ONLY_USER)
-                        .setReadOnly(true))
+                .addUsers(UserRecord.newBuilder().setName(User.READER).setReadOnly(true))
                 .addUsers(UserRecord.newBuilder().setName(User.QUEUE_READER).setReadOnly(true));
         DatabaseTokens issued = tokens.issue(record);
         ManagedDatabases.Issued fresh = new ManagedDatabases.Issued(record.build(), issued);

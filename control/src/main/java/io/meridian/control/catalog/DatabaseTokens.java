@@ -12,9 +12,6 @@ import java.util.TreeSet;
  * @param byUser lacks the users whose tokens cannot be shown
  */
 public record DatabaseTokens(Map<String, String> byUser) {
-    /** The name of a created database's read-only user, as at Upstash. */
-    public static final String READ_ONLY_USER = User.READER;
-
     public DatabaseTokens {
         byUser = Map.copyOf(byUser);
     }
@@ -24,7 +21,7 @@ public record DatabaseTokens(Map<String, String> byUser) {
     }
 
     public Optional<String> readOnly() {
-        return Optional.ofNullable(byUser.get(READ_ONLY_USER));
+        return Optional.ofNullable(byUser.get(User.READER));
     }
 
     /** Only a created database has this token. */

@@ -11,8 +11,8 @@ import io.meridian.http.Request;
 import io.meridian.management.audit.AuditAction;
 import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Principal;
-import io.meridian.management.identity.TokenPrincipals;
 import io.meridian.proto.AuditEntryRecord;
+import io.meridian.queue.common.QueueToken;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -71,7 +71,7 @@ public final class ApiCall {
 
     /** The database's token with which the caller has authenticated, if it has. */
     public Optional<String> sentToken() {
-        return principal.token().flatMap(_ -> Logins.bearerToken(request)).map(TokenPrincipals::unwrap);
+        return principal.token().flatMap(_ -> Logins.bearerToken(request)).map(QueueToken::unwrap);
     }
 
     /** Fetches the latest records, which the dispatcher does not do for {@code USE_DATA}. */

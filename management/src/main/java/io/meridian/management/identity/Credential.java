@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.http.Authorization;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.DatabaseToken;
+import io.meridian.queue.common.QueueToken;
 import java.util.Optional;
 
 /**
@@ -22,7 +23,7 @@ public record Credential(Optional<String> name, AccessToken secret, boolean isGe
                         given.user(),
                         AccessToken.of(given.secretBytes()),
                         ApiKeys.isKey(given.secret()),
-                        DatabaseToken.idOf(Bytes.of(TokenPrincipals.unwrap(given.secret())))
+                        DatabaseToken.idOf(Bytes.of(QueueToken.unwrap(given.secret())))
                                 .isPresent()));
     }
 

@@ -28,14 +28,9 @@ public final class TokenPrincipals {
     public Optional<Principal> find(String token) {
         Optional<String> userId = QueueToken.parse(token).map(QueueToken::userId);
         return credentials
-                .open(Bytes.of(unwrap(token)))
+                .open(Bytes.of(QueueToken.unwrap(token)))
                 .filter(access -> userId.isEmpty() || userId.get().equals(queueUserIds.apply(access.definition())))
                 .map(this::principalOf);
-    }
-
-    /** The ordinary token inside one of QStash's form; any other text is returned as it is. */
-    public static String unwrap(String token) {
-        return QueueToken.parse(token).map(QueueToken::password).orElse(token);
     }
 
     private Principal principalOf(Access access) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.redis;
 
-import io.meridian.control.catalog.DatabaseTokens;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Lookups;
@@ -35,7 +34,7 @@ public final class DataAccess {
 
     /** Opens a database by its UUID. It may block, and throws an HttpException to refuse. */
     public DataGrant open(ApiCall call, String id) {
-        return open(call, id, _ -> DatabaseTokens.READ_ONLY_USER);
+        return open(call, id, _ -> User.READER);
     }
 
     /** Like {@link #open(ApiCall, String)}, but a read-only key acts as the user that may read the queue. */
@@ -114,7 +113,7 @@ public final class DataAccess {
                 .filter(open -> open.id() == database.id())
                 .isPresent();
         return userOf(database, false, User.DEFAULT)
-                .or(() -> isOpen ? Optional.empty() : userOf(database, true, DatabaseTokens.READ_ONLY_USER))
+                .or(() -> isOpen ? Optional.empty() : userOf(database, true, User.READER))
                 .orElse(User.DEFAULT);
     }
 

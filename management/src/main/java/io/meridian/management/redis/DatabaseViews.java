@@ -96,7 +96,7 @@ public final class DatabaseViews {
         for (User user : Database.of(record).users()) {
             String token = tokens.byUser().get(user.name());
             boolean hasField = user.name().equals(User.DEFAULT)
-                    || (user.name().equals(DatabaseTokens.READ_ONLY_USER) && user.isReadOnly())
+                    || (user.name().equals(User.READER) && user.isReadOnly())
                     || (user.name().equals(QueueUsers.readerOf(record)) && user.isReadOnly());
             boolean isVisible = user.isReadOnly() ? caller.seesReadOnlyTokens() : caller.seesStandardTokens();
             if (token != null && !hasField && isVisible) {
@@ -132,9 +132,7 @@ public final class DatabaseViews {
     private RedisDatabase of(ApiCall call, DatabaseRecord record, DatabaseTokens tokens, boolean showsSecrets) {
         Principal caller = call.principal();
         Secrets standard = showsSecrets ? visibleSecrets(call, record, tokens, User.DEFAULT, false) : Secrets.HIDDEN;
-        Secrets readOnly = showsSecrets
-                ? visibleSecrets(call, record, tokens, DatabaseTokens.READ_ONLY_USER, true)
-                : Secrets.HIDDEN;
+        Secrets readOnly = showsSecrets ? visibleSecrets(call, record, tokens, User.READER, true) : Secrets.HIDDEN;
         Locations.Location location = locations.of(record);
         PlacementRecord placement = Placements.promised(record, location);
         String home = placement.getHome();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.redis;
 
-import io.meridian.control.catalog.DatabaseTokens;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.identity.Permission;
@@ -127,7 +126,7 @@ public record KafkaClusterEndpoints(DatabaseLookup lookup, DatabaseChanges chang
                 database.creationTime(),
                 database.kafkaEndpoints().stream().findFirst().orElse(null),
                 database.restUrl(),
-                database.name() + "/" + (isReadOnly ? DatabaseTokens.READ_ONLY_USER : User.DEFAULT),
+                database.name() + "/" + (isReadOnly ? User.READER : User.DEFAULT),
                 isReadOnly ? database.readOnlyRestToken() : database.password());
     }
 }

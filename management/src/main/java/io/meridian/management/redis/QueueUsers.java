@@ -24,7 +24,7 @@ public record QueueUsers(ManagedDatabases databases, DatabaseViews views, Databa
 
     /** The name of the user that may read a database's queue. */
     static String readerOf(DatabaseRecord record) {
-        return DatabaseIds.isCreated(record.getId()) ? User.QUEUE_READER : DatabaseTokens.READ_ONLY_USER;
+        return DatabaseIds.isCreated(record.getId()) ? User.QUEUE_READER : User.READER;
     }
 
     QueueUser of(ApiCall call, DatabaseRecord record, boolean showsSecrets) {

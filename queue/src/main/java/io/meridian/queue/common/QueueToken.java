@@ -44,6 +44,11 @@ public record QueueToken(String userId, String password) {
         }
     }
 
+    /** The ordinary token inside one of this form; any other text is returned as it is. */
+    public static String unwrap(String token) {
+        return parse(token).map(QueueToken::password).orElse(token);
+    }
+
     public String text() {
         String json = Mapper.JSON
                 .createObjectNode()

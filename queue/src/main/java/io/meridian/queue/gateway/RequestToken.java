@@ -73,15 +73,11 @@ final class RequestToken {
 
     /** Whether an Authorization header has the token, in either of its forms. */
     private static boolean hasToken(String header, String token) {
-        String password = passwordOf(token);
+        String password = QueueToken.unwrap(token);
         return header.contains(token)
                 || header.contains(password)
                 || Authorization.parse(header)
-                        .filter(given -> passwordOf(given.secret()).equals(password))
+                        .filter(given -> QueueToken.unwrap(given.secret()).equals(password))
                         .isPresent();
-    }
-
-    private static String passwordOf(String token) {
-        return QueueToken.parse(token).map(QueueToken::password).orElse(token);
     }
 }
