@@ -5,6 +5,10 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +33,25 @@ public abstract class Codec<T> {
         int encodedBytesHint();
     }
 
+    /** Marks a record component that must be absent below a feature level; see {@link #featureLevelOf}. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.RECORD_COMPONENT)
+    public @interface FromLevel {
+        int value();
+    }
+
     Codec() {}
+
+    /** The highest {@link FromLevel} of the components that are present anywhere in a value; 0 if there is none. */
+    public static int featureLevelOf(Object value) {
+        return switch (value) {
+            case Record record -> RecordCodec.forRecord(record.getClass()).levelOf(record);
+            case Optional<?> optional -> optional.map(Codec::featureLevelOf).orElse(0);
+            case List<?> list ->
+                list.stream().mapToInt(Codec::featureLevelOf).max().orElse(0);
+            default -> 0;
+        };
+    }
 
     @SuppressWarnings("unchecked") // The codec is built from this class.
     public static <T> Codec<T> of(Class<T> type) {

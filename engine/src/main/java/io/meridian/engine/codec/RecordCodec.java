@@ -29,6 +29,7 @@ final class RecordCodec extends Codec<Object> {
     private final String name;
     private final List<Codec<Object>> components = new ArrayList<>();
     private final MethodHandle[] accessors;
+    private final int[] levels;
     private final MethodHandle constructor;
 
     private RecordCodec(Class<?> type) throws ReflectiveOperationException {
@@ -38,9 +39,12 @@ final class RecordCodec extends Codec<Object> {
         }
         this.name = type.getSimpleName();
         this.accessors = new MethodHandle[declared.length];
+        this.levels = new int[declared.length];
         Class<?>[] parameters = new Class<?>[declared.length];
         for (int i = 0; i < declared.length; i++) {
             components.add(ofType(declared[i].getGenericType()));
+            FromLevel from = declared[i].getAnnotation(FromLevel.class);
+            levels[i] = from == null ? 0 : from.value();
             parameters[i] = declared[i].getType();
             Method accessor = declared[i].getAccessor();
             accessor.setAccessible(true);
@@ -54,8 +58,19 @@ final class RecordCodec extends Codec<Object> {
                 .asType(MethodType.methodType(Object.class, Object[].class));
     }
 
-    static Codec<Object> forRecord(Class<?> type) {
+    static RecordCodec forRecord(Class<?> type) {
         return ALL.get(type);
+    }
+
+    int levelOf(Object record) {
+        int level = 0;
+        for (int i = 0; i < levels.length; i++) {
+            Object value = component(record, i);
+            if (!components.get(i).isAbsent(value)) {
+                level = Math.max(level, Math.max(levels[i], featureLevelOf(value)));
+            }
+        }
+        return level;
     }
 
     @Override

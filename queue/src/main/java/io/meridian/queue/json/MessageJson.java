@@ -36,6 +36,7 @@ public final class MessageJson {
         Json.putHeaders(json, "header", spec.target().headers());
         Json.putBody(json, "body", spec.body());
         Json.putText(json, "retryDelayExpression", spec.target().retryDelay());
+        spec.target().followsRedirects().ifPresent(follows -> json.put("followRedirects", follows));
         Json.putText(json, "queueName", spec.queue());
         // The documentation has the first spelling, and the JavaScript SDK's types have the second.
         Json.putText(json, "callerIP", spec.origin().callerIp());

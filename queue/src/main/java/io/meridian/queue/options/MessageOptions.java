@@ -27,9 +27,6 @@ import java.util.Optional;
  * options are ignored. An invalid option causes {@link QueueError#INVALID}.
  */
 public final class MessageOptions {
-    /** This option is stored among the forwarded headers, where the sender finds and removes it. */
-    public static final String FOLLOW_REDIRECTS = "Upstash-Follow-Redirects";
-
     static final String PREFIX = "Upstash-";
 
     private static final String CALLBACK = "Upstash-Callback";
@@ -87,11 +84,7 @@ public final class MessageOptions {
 
     /** Reads a boolean option, which is false by default. */
     public boolean isTrue(String name) {
-        String value = find(name).orElse("false");
-        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
-            throw QueueError.INVALID.because("invalid " + name + ": expected true or false");
-        }
-        return value.equalsIgnoreCase("true");
+        return Names.booleanOf(name, find(name).orElse("false"));
     }
 
     /**
@@ -141,10 +134,7 @@ public final class MessageOptions {
                 .map(header -> new Header(header.name().substring(forward.length()), header.value()))
                 .toList();
         String follow = prefix + "Follow-Redirects";
-        List<Header> options =
-                find(follow).map(_ -> new Header(FOLLOW_REDIRECTS, Boolean.toString(isTrue(follow)))).stream()
-                        .toList();
-        List<Header> forwarded = Header.merged(Header.merged(base.headers(), given), options).stream()
+        List<Header> forwarded = Header.merged(base.headers(), given).stream()
                 .filter(header -> !ForwardedHeaders.isTransport(header.name()))
                 .toList();
         Optional<String> retryDelay = find(prefix + "Retry-Delay");
@@ -159,7 +149,8 @@ public final class MessageOptions {
                 find(prefix + "Retries")
                         .map(retries -> Names.countOf(prefix + "Retries", retries))
                         .orElse(base.retries()),
-                retryDelay.orElse(base.retryDelay()));
+                retryDelay.orElse(base.retryDelay()),
+                find(follow).map(text -> Names.booleanOf(follow, text)).or(base::followsRedirects));
     }
 
     /** A new URL starts from the defaults, so that it does not receive the headers that were meant for the old one. */

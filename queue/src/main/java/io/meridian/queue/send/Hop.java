@@ -5,9 +5,9 @@ import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.DestinationUrl;
 import io.meridian.engine.queue.model.ForwardedHeaders;
 import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.Target;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.destination.Destination;
-import io.meridian.queue.options.MessageOptions;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
@@ -28,14 +28,9 @@ record Hop(String url, List<Header> headers, boolean mayRedirect, int redirects)
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:");
 
     static Hop firstOf(Delivery delivery, QueuePolicy policy) {
-        String url = delivery.message().spec().target().url();
-        return Header.find(delivery.headers(), MessageOptions.FOLLOW_REDIRECTS)
-                .map(own -> new Hop(
-                        url,
-                        Header.without(delivery.headers(), MessageOptions.FOLLOW_REDIRECTS),
-                        own.equalsIgnoreCase("true"),
-                        0))
-                .orElseGet(() -> new Hop(url, delivery.headers(), policy.followsRedirects(), 0));
+        Target target = delivery.message().spec().target();
+        return new Hop(
+                target.url(), delivery.headers(), target.followsRedirects().orElse(policy.followsRedirects()), 0);
     }
 
     static boolean isRedirect(HttpResponse head) {
@@ -56,7 +51,7 @@ record Hop(String url, List<Header> headers, boolean mayRedirect, int redirects)
             return Optional.of("only 307 and 308 keep the method and the body; publish to the final URL");
         }
         if (!mayRedirect) {
-            return Optional.of("publish to the final URL, or with " + MessageOptions.FOLLOW_REDIRECTS + ": true");
+            return Optional.of("publish to the final URL, or with Upstash-Follow-Redirects: true");
         }
         if (redirects == REDIRECTS_MAX) {
             return Optional.of("there are more than " + REDIRECTS_MAX + " in a row");

@@ -102,6 +102,25 @@ class MessageOptionsTest {
     }
 
     @Test
+    void followRedirectsIsAnOptionOfEachTargetAndNoHeader() {
+        MessageSpec spec = publication(
+                        URL,
+                        "Upstash-Follow-Redirects: TRUE",
+                        "Upstash-Callback: " + URL,
+                        "Upstash-Callback-Follow-Redirects: false")
+                .spec();
+
+        assertThat(spec.target()).isEqualTo(Target.of(URL).withFollowsRedirects(Optional.of(true)));
+        assertThat(spec.callback().orElseThrow().target().followsRedirects()).contains(false);
+        assertThat(options("Upstash-Retries: 1")
+                        .applyTo(call, spec)
+                        .spec()
+                        .target()
+                        .followsRedirects())
+                .contains(true);
+    }
+
+    @Test
     void overridesKeepWhatTheyDoNotMention() {
         MessageSpec stored = publication(
                         URL,

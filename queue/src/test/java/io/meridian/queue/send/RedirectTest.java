@@ -12,6 +12,7 @@ import io.meridian.engine.queue.model.Attempt.Outcome;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,8 +30,8 @@ final class RedirectTest {
     private Attempt sendFollowing(String url) {
         MessageSpec spec = message(url);
         return fixture.send(spec.withTarget(spec.target()
+                .withFollowsRedirects(Optional.of(true))
                 .withHeaders(List.of(
-                        new Header("Upstash-Follow-Redirects", "true"),
                         new Header("Content-Type", "text/plain"),
                         new Header("Authorization", "Bearer secret"),
                         new Header("X-Api-Key", "secret")))));
@@ -87,6 +88,20 @@ final class RedirectTest {
                         always(redirect(308, fixture.receiver(always(OK)).url())))
                 .url();
         assertThat(fixture.send(url).outcome()).isEqualTo(Outcome.DELIVERED);
+    }
+
+    @Test
+    void aForwardedHeaderIsNoOption() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(always(redirect(307, "/other")));
+        MessageSpec spec = message(receiver.url());
+        List<Header> headers = List.of(new Header("Upstash-Follow-Redirects", "true"));
+
+        Attempt attempt = fixture.send(spec.withTarget(spec.target().withHeaders(headers)));
+
+        assertThat(attempt.response().status()).isEqualTo(307);
+        assertThat(receiver.requests)
+                .singleElement()
+                .satisfies(request -> assertThat(request.lines).contains("Upstash-Follow-Redirects: true"));
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.meridian.engine.family.queue;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.DestinationUrl;
@@ -42,6 +43,7 @@ final class PublishArgs {
     private long timeoutMillis;
     private int retries = UNSET;
     private String retryDelay = "";
+    private Optional<Boolean> followsRedirects = Optional.empty();
     private String deduplicationId = "";
     private long windowMillis = Publication.Deduplication.DEFAULT_WINDOW_MILLIS;
     private String queue = "";
@@ -82,6 +84,9 @@ final class PublishArgs {
         } else if (options.take("RETRYDELAY")) {
             retryDelay = next(options);
             var _ = RetryDelay.parse("RETRYDELAY", retryDelay);
+        } else if (options.take("FOLLOWREDIRECTS")) {
+            options.needs(FeatureLevels.LEVEL_4);
+            followsRedirects = Optional.of(Names.booleanOf("FOLLOWREDIRECTS", next(options)));
         } else if (options.take("DEDUP")) {
             deduplicationId = Names.requireId("DEDUP id", next(options));
         } else if (options.take("DEDUPWINDOW")) {
@@ -129,7 +134,8 @@ final class PublishArgs {
     /** The publication, whose default number of retries never exceeds the database's quota. */
     Publication within(QueueLimits limits) {
         int retryCount = retries == UNSET ? Math.min(Target.DEFAULT_RETRIES, limits.retries()) : retries;
-        Target target = new Target(destination, method, headers, timeoutMillis, retryCount, retryDelay);
+        Target target =
+                new Target(destination, method, headers, timeoutMillis, retryCount, retryDelay, followsRedirects);
         MessageSpec spec = MessageSpec.of(target, body)
                 .withQueue(queue)
                 .withFlowControl(flowControl)

@@ -81,6 +81,7 @@ public final class QueueCommands {
 
     private static Command.Mutation write(Args args) {
         QueueOperation<?> operation = decoded(() -> QueueOperations.decode(args.textAt(2), args.bytesAt(3)));
+        args.requireLevel(Codec.featureLevelOf(operation));
         QueueLimits limits = decoded(() -> LIMITS.decode(args.bytesAt(4)));
         Command.Mutation write = (keys, _) -> apply(operation, keys, limits);
         return operation instanceof QueueOperation.Revocation ? (Command.Revocation) write::on : write;

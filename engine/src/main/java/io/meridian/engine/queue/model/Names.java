@@ -52,4 +52,12 @@ public final class Names {
         }
         return labels.stream().map(label -> require("label", label)).distinct().toList();
     }
+
+    /** Parses true or false in any case, or throws {@link QueueError#INVALID}. */
+    public static boolean booleanOf(String what, String text) {
+        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+            throw QueueError.INVALID.because("invalid " + what + ": expected true or false");
+        }
+        return text.equalsIgnoreCase("true");
+    }
 }

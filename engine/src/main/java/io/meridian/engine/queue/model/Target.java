@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.model;
 
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.codec.Codec;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Where and how a request is sent.
@@ -12,12 +15,23 @@ import java.util.Locale;
  * @param timeoutMillis of one attempt; 0 for the database's limit
  * @param retries the attempts after the first
  * @param retryDelay a valid expression; empty for the default back-off
+ * @param followsRedirects whether 307 and 308 are followed; empty for the database's setting
  */
 public record Target(
-        String url, String method, List<Header> headers, long timeoutMillis, int retries, String retryDelay) {
+        String url,
+        String method,
+        List<Header> headers,
+        long timeoutMillis,
+        int retries,
+        String retryDelay,
+        @Codec.FromLevel(FeatureLevels.LEVEL_4) Optional<Boolean> followsRedirects) {
     public static final int DEFAULT_RETRIES = 3;
 
     private static final List<String> METHODS = List.of("GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS");
+
+    public Target(String url, String method, List<Header> headers, long timeoutMillis, int retries, String retryDelay) {
+        this(url, method, headers, timeoutMillis, retries, retryDelay, Optional.empty());
+    }
 
     /** A POST with the default options. */
     public static Target of(String url) {
@@ -63,14 +77,18 @@ public record Target(
     }
 
     public Target withUrl(String other) {
-        return new Target(other, method, headers, timeoutMillis, retries, retryDelay);
+        return new Target(other, method, headers, timeoutMillis, retries, retryDelay, followsRedirects);
     }
 
     public Target withHeaders(List<Header> others) {
-        return new Target(url, method, others, timeoutMillis, retries, retryDelay);
+        return new Target(url, method, others, timeoutMillis, retries, retryDelay, followsRedirects);
     }
 
     public Target withRetries(int count, String delay) {
-        return new Target(url, method, headers, timeoutMillis, count, delay);
+        return new Target(url, method, headers, timeoutMillis, count, delay, followsRedirects);
+    }
+
+    public Target withFollowsRedirects(Optional<Boolean> follows) {
+        return new Target(url, method, headers, timeoutMillis, retries, retryDelay, follows);
     }
 }

@@ -64,14 +64,16 @@ class QueueClientCommandsTest {
     void everyOptionReachesTheMessage() {
         Message message = publish("job method put HEADER X-A 1 HEADER X-A 2 HEADER Host other DELAY 250ms TIMEOUT 5"
                 + " RETRIES 7 RETRYDELAY '1 + retried' QUEUE line FLOW key 'rate=2, period=1m' LABEL a LABEL b"
-                + " CALLBACK https://example.com/each FAILURECALLBACK https://example.com/last REDACT headers[X-A]");
+                + " CALLBACK https://example.com/each FAILURECALLBACK https://example.com/last REDACT headers[X-A]"
+                + " FOLLOWREDIRECTS true");
 
         List<Header> headers = List.of(new Header("X-A", "1"), new Header("X-A", "2"));
         Function<String, Optional<Callback>> callback = path -> Optional.of(
                 new Callback(Target.of("https://example.com/" + path).withRetries(7, ""), 0));
         assertThat(message.spec())
                 .isEqualTo(TestQueue.spec("job")
-                        .withTarget(new Target("https://example.com/hook", "PUT", headers, 5_000, 7, "1 + retried"))
+                        .withTarget(new Target(
+                                "https://example.com/hook", "PUT", headers, 5_000, 7, "1 + retried", Optional.of(true)))
                         .withQueue("line")
                         .withFlowControl(Optional.of(new FlowControl("key", 0, 2, 60_000)))
                         .withLabels(List.of("a", "b"))
@@ -109,6 +111,7 @@ class QueueClientCommandsTest {
                 "DEDUP ''",
                 "DEDUP \"\\xff\"",
                 "DEDUPWINDOW 0s",
+                "FOLLOWREDIRECTS maybe",
                 "QUEUE a/b",
                 "FLOW key period=1s",
                 "CALLBACK group",
