@@ -80,8 +80,7 @@ public final class Logins {
             }
             long seconds = Math.ceilDiv(waitNanos, TimeUnit.SECONDS.toNanos(1));
             HttpException refusal = ApiErrors.tooManyRequests(
-                    "too many failed logins from this address, and this key is wrong too: try again in " + seconds
-                            + " s",
+                    "too many failed logins from this address: the key or token is wrong. A valid one is still accepted",
                     seconds);
             return new Attempt(
                     credential.orElseThrow(() -> audited(refusal, head, credential)),
