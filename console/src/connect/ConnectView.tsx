@@ -43,7 +43,8 @@ function TokenRights(): ReactNode {
         ? "A read-only token reads all keys and ordinary topics, and can find the names of keys: keep it secret. " +
           "It reads change feeds once its user has the ACL rule +scan."
         : `The read-only token reads any key whose name it knows, but cannot list keys. ${READ_ONLY_TOPICS[topics]} ` +
-          "The owner can change its right to topics under Settings, Access."}
+          "The owner can change its right to topics under Settings, Access."}{" "}
+      The read-only token cannot read the queue, unless its user has the ACL rule +queue.info.
     </p>
   );
 }
