@@ -19,6 +19,8 @@ export interface Database {
   modifying_state: string;
   /** Absent if the answering node has no replica. */
   asleep?: boolean;
+  /** What a nearly full node leaves to it; absent unless it holds about that much. */
+  memory_share_bytes?: number;
   creation_time: number;
   endpoint: string;
   port: number;

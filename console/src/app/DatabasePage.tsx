@@ -19,10 +19,11 @@ import { Link, Redirect, useLocation } from "wouter";
 import { useCaller, type Caller } from "../api/caller";
 import { DatabaseContext, databaseQuery, type Database } from "../api/database";
 import { ApiError } from "../api/http";
+import { formatBytes } from "../lib/format";
 import { paths, type DatabaseTab } from "../lib/paths";
 import { useTitle } from "../lib/useTitle";
 import { Badge, NavTabs } from "../ui/layout";
-import { EmptyState, QueryView } from "../ui/states";
+import { EmptyState, Notice, QueryView } from "../ui/states";
 import { ViewBoundary } from "./ViewBoundary";
 
 interface View {
@@ -127,6 +128,13 @@ function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNod
         </div>
         <NavTabs label="Database" tabs={tabs} />
       </div>
+      {database.memory_share_bytes !== undefined && (
+        <Notice tone="warning">
+          A node of this database is nearly full, and leaves it {formatBytes(database.memory_share_bytes)}, whatever its
+          own limit. Writes beyond that fail with OOM. Delete data, turn on eviction, or ask the operator for more
+          memory.
+        </Notice>
+      )}
       <ViewBoundary key={view.tab}>
         <view.component />
       </ViewBoundary>

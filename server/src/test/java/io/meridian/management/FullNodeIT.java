@@ -58,7 +58,7 @@ final class FullNodeIT {
             }
             run(small, "'TOPIC.ADD','clicks','value'").ok();
             publish(small).ok();
-            assertThat(publish(big).status()).isEqualTo(429);
+            publish(big).fails(429, "queue is empty: other data fills its limit, or its share of a full node");
             assertThat(run(big, "'TOPIC.ADD','clicks','value'").body()).contains("OOM");
 
             Await.until(
@@ -70,10 +70,17 @@ final class FullNodeIT {
                             .body())
                     .containsPattern("meridian_memory_share_reached_bytes.*" + name);
 
+            String path = "/v2/redis/database/" + big.get("database_id").asText();
+            assertThat(root.get(path).ok().path("memory_share_bytes").asLong()).isBetween(12L << 20, 15L << 20);
+            assertThat(run(big, "'INFO','memory'").body()).containsPattern("maxmemory_share:1[2-5]\\d{6}\\D");
+            assertThat(run(big, "'MEMORY','DOCTOR'").body()).contains("Its node is nearly full");
+            assertThat(run(small, "'INFO','memory'").body()).contains("maxmemory_share:0");
+
             run(big, "'FLUSHALL'").ok();
             Await.until(
                     "the problem is gone",
                     () -> !root.get("/v2/cluster/status").body().contains("OOM"));
+            assertThat(root.get(path).ok().has("memory_share_bytes")).isFalse();
             run(big, "'SETRANGE','more','100000','x'").ok();
         }
     }

@@ -19,6 +19,9 @@ public interface DatabaseStates {
     /** Whether it is asleep on this node; empty if the node has no replica of it. */
     Optional<Boolean> isAsleep(DatabaseRecord record);
 
+    /** The bytes that this node, being nearly full, leaves to it; empty unless it holds about that much. */
+    Optional<Long> memoryShareBytes(DatabaseRecord record);
+
     /** Whether a backup is being restored into it. */
     boolean isRestoring(DatabaseRecord record);
 

@@ -209,6 +209,7 @@ public final class DatabaseViews {
                 new DefaultConsistency(record.getRespConsistency(), record.getRestConsistency()),
                 placement.getDedicated(),
                 states.isAsleep(record).orElse(null),
+                states.memoryShareBytes(record).orElse(null),
                 record.getRequiresSignature(),
                 DatabaseIds.isCreated(record.getId()) ? DatabaseEdit.wordOf(record.getReadOnlyTopics()) : null,
                 standard.signingKeyId(),

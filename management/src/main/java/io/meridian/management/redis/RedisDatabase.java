@@ -107,6 +107,10 @@ public record RedisDatabase(
         @Doc("Whether it has left the memory of this node; absent if the node has no replica.") @Nullable
         Boolean asleep,
 
+        @Doc("The memory that this node, being nearly full, leaves to it; absent unless it holds about that much.")
+        @Nullable
+        Long memoryShareBytes,
+
         @Doc("Whether REST requests must be signed.") boolean requiresSignature,
 
         @Doc("The topics that the read-only token may read: none, ordinary or all. Only for created databases.")

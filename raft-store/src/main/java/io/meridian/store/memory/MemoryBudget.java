@@ -252,8 +252,9 @@ public final class MemoryBudget {
     public void rebalance(Supplier<Map<Integer, Long>> usedByEach) {
         boolean isCrowded = isSharedAndHasLessThan(FAIR_FACTOR);
         Map<Integer, Long> sizes = isCrowded ? usedByEach.get() : Map.of();
+        long free = isCrowded ? freeBytes() : 0;
         // A large write is refused somewhat before the share is reached.
-        crowding.update(sizes, rules, isCrowded ? freeBytes() * (FAIR_FACTOR - 1) : 0);
+        crowding.update(sizes, rules, free * (FAIR_FACTOR - 1), bytes -> bytes + growthUntil(FAIR_FACTOR, bytes, free));
         long slack = Math.min(rules.bytesMax(), BYTES_MAX) / SLACK_DIVISOR;
         if (hasSingleLimit() || freeBytes() > slack) {
             lent = Lent.NOTHING;

@@ -7,6 +7,7 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.router.ClientStats;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import io.meridian.store.memory.Crowding;
 import io.meridian.store.memory.MemoryRules;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -49,6 +51,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         addScripts(lines, own.scripts());
         addLines(lines, "maxmemory", rules.bytesMax());
         lines.add("maxmemory_database:" + rules.bytesMaxOf(own.id()));
+        lines.add(shareLine(store.crowding(), own.id()));
         lines.add("maxmemory_policy:" + rules.policyOf(own.id()).configName());
         lines.add("mem_clients_normal:" + clients.get().memoryBytes());
         lines.add("mem_allocator:jvm");
@@ -69,6 +72,10 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         lines.add("mem_aof_buffer:"
                 + store.replicas().stream().mapToLong(Replica::waitingBytes).sum());
         return lines;
+    }
+
+    static String shareLine(Crowding crowding, int database) {
+        return "maxmemory_share:" + crowding.shareOf(database).orElse(0L);
     }
 
     static void addScripts(List<String> lines, DatabaseReport.Scripts scripts) {
@@ -133,7 +140,18 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
 
     /** The reply to MEMORY DOCTOR: how full a database is, and what to do if it is nearly full. */
     String advice(DatabaseReport database) {
-        return advice(store.memoryRules(), database.id(), store.memoryBytes(), database.memoryBytes());
+        return shareAdvice(store.crowding(), database)
+                .orElseGet(
+                        () -> advice(store.memoryRules(), database.id(), store.memoryBytes(), database.memoryBytes()));
+    }
+
+    /** Empty unless the database has reached its share of a nearly full node. */
+    static Optional<String> shareAdvice(Crowding crowding, DatabaseReport database) {
+        return crowding.shareOf(database.id())
+                .map(share -> "This database uses " + readable(database.memoryBytes())
+                        + ". Its node is nearly full, and leaves it " + readable(share)
+                        + ", whatever its own limit. Commands that need more are refused: remove data, turn on "
+                        + "eviction, or ask the operator for more memory.");
     }
 
     static String advice(MemoryRules rules, int database, long usedByAll, long usedByIt) {

@@ -59,6 +59,11 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
     }
 
     @Override
+    public Optional<Long> memoryShareBytes(DatabaseRecord record) {
+        return serving.store().crowding().shareOf(record.getId());
+    }
+
+    @Override
     public boolean isRestoring(DatabaseRecord record) {
         return backups.isRestoring(record.getId());
     }
