@@ -22,7 +22,7 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
 import io.meridian.store.membership.KeptVoters;
 import io.meridian.store.membership.Replacement;
-import io.meridian.store.memory.Crowding;
+import io.meridian.store.memory.FairShares;
 import io.meridian.store.memory.HeapSpace;
 import io.meridian.store.memory.MemoryBudget;
 import io.meridian.store.memory.MemoryPauses;
@@ -436,8 +436,8 @@ public final class Store implements AutoCloseable {
         return memory.rules();
     }
 
-    public Crowding crowding() {
-        return memory.crowding();
+    public FairShares fairShares() {
+        return memory.fairShares();
     }
 
     /** Sets the memory rules, effective from the next entry that this node builds as leader. */

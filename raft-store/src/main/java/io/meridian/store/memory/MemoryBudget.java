@@ -18,16 +18,16 @@ import java.util.function.Supplier;
  * must not evict because another region's data grows. It is therefore lent memory while others exceed their share and
  * can evict; their leaders see that the node is over its limit, and free that memory.
  *
- * <p>If the node has several databases, each may hold at most {@link #FAIR_FACTOR} times the free memory. So the
+ * <p>If the node has several databases, each may hold at most {@link #FAIR_SHARE_FACTOR} times the free memory. So the
  * largest is refused first, or evicts, and smaller ones keep room until they are as large. These are the dynamic
  * thresholds of Choudhury and Hahne, which need neither the number of databases nor the sizes of the others.
  */
 public final class MemoryBudget {
     /** A single large database can fill eight ninths of a node that it shares. */
-    private static final int FAIR_FACTOR = 8;
+    private static final int FAIR_SHARE_FACTOR = 8;
 
     /** A database below the limit divided by this is small: it fits several times into the room that is kept. */
-    private static final int SMALL_DIVISOR = FAIR_FACTOR * FAIR_FACTOR;
+    private static final int SMALL_DIVISOR = FAIR_SHARE_FACTOR * FAIR_SHARE_FACTOR;
 
     /** A node may exceed its limit by the limit divided by this, because eviction lags slightly behind writes. */
     private static final int SLACK_DIVISOR = 32;
@@ -55,7 +55,7 @@ public final class MemoryBudget {
     private final LongSupplier headroom;
     private final BooleanSupplier isHeapFull;
     private final RuleOverrides overrides = new RuleOverrides();
-    private final Crowding crowding = new Crowding();
+    private final FairShares fairShares = new FairShares();
     private volatile MemoryRules rules;
     private volatile boolean areRulesCommon;
     private volatile Lent lent = Lent.NOTHING;
@@ -105,7 +105,7 @@ public final class MemoryBudget {
     /** Whether {@link #freeBytes} alone suffices, because no database has its own limit, evicts, or nears its share. */
     public boolean hasSingleLimit() {
         // An entry may take half of the free memory, hence the factor of two.
-        return areRulesCommon && !overrides.isAnyRestrictive() && !isSharedAndHasLessThan(FAIR_FACTOR / 2);
+        return areRulesCommon && !overrides.isAnyRestrictive() && !isSharedAndHasLessThan(FAIR_SHARE_FACTOR / 2);
     }
 
     private boolean isSharedAndHasLessThan(int limitDivisor) {
@@ -118,8 +118,8 @@ public final class MemoryBudget {
     }
 
     /** The databases that have reached their share of the node. */
-    public Crowding crowding() {
-        return crowding;
+    public FairShares fairShares() {
+        return fairShares;
     }
 
     /** Whether this many more bytes fit. */
@@ -147,7 +147,7 @@ public final class MemoryBudget {
     public long freeBytesFor(int database, long databaseBytes, long leftOnNode) {
         long left = leftOnNode - headroomLeftBy(database, databaseBytes + leftOnNode);
         if (overrides.isShared()) {
-            left = Math.min(left, growthUntil(FAIR_FACTOR, databaseBytes, leftOnNode));
+            left = Math.min(left, growthUntil(FAIR_SHARE_FACTOR, databaseBytes, leftOnNode));
         }
         left += lent.to(database);
         return Math.min(left < 0 ? -shareOf(-left, databaseBytes) : left, rules.bytesMaxOf(database) - databaseBytes);
@@ -187,7 +187,7 @@ public final class MemoryBudget {
     public long bytesUntilFarOverShare(long databaseBytes, long leftOnNode) {
         long small = Math.min(rules.bytesMax(), BYTES_MAX) / SMALL_DIVISOR;
         return overrides.isShared()
-                ? Math.max(small - databaseBytes, growthUntil(2 * FAIR_FACTOR, databaseBytes, leftOnNode))
+                ? Math.max(small - databaseBytes, growthUntil(2 * FAIR_SHARE_FACTOR, databaseBytes, leftOnNode))
                 : Long.MAX_VALUE;
     }
 
@@ -250,18 +250,22 @@ public final class MemoryBudget {
      * @param usedByEach the bytes of each non-empty database, by id; called only when needed
      */
     public void rebalance(Supplier<Map<Integer, Long>> usedByEach) {
-        boolean isCrowded = isSharedAndHasLessThan(FAIR_FACTOR);
-        Map<Integer, Long> sizes = isCrowded ? usedByEach.get() : Map.of();
-        long free = isCrowded ? freeBytes() : 0;
+        boolean isNearlyFull = isSharedAndHasLessThan(FAIR_SHARE_FACTOR);
+        Map<Integer, Long> sizes = isNearlyFull ? usedByEach.get() : Map.of();
+        long free = isNearlyFull ? freeBytes() : 0;
         // A large write is refused somewhat before the share is reached.
-        crowding.update(sizes, rules, free * (FAIR_FACTOR - 1), bytes -> bytes + growthUntil(FAIR_FACTOR, bytes, free));
+        fairShares.update(
+                sizes,
+                rules,
+                free * (FAIR_SHARE_FACTOR - 1),
+                bytes -> bytes + growthUntil(FAIR_SHARE_FACTOR, bytes, free));
         long slack = Math.min(rules.bytesMax(), BYTES_MAX) / SLACK_DIVISOR;
         if (hasSingleLimit() || freeBytes() > slack) {
             lent = Lent.NOTHING;
             usedByPayers = 0;
             return;
         }
-        Map<Integer, Long> all = isCrowded ? sizes : usedByEach.get();
+        Map<Integer, Long> all = isNearlyFull ? sizes : usedByEach.get();
         long share = rules.bytesMax() / Math.max(1, all.size());
         long max = Math.min(slack, surplus(all, share));
         Map<Integer, Long> databases = new HashMap<>();

@@ -47,7 +47,7 @@ class MemoryBudgetTest {
         assertThat(room.hasSingleLimit()).isFalse();
         assertThat(room.freeBytesFor(1, 800, 100)).isZero();
         assertThat(room.freeBytesFor(2, 100, 100)).isEqualTo(77);
-        assertThat(room.crowding().largest()).containsExactly(new Crowding.Holder(1, 800));
+        assertThat(room.fairShares().largest()).containsExactly(new FairShares.Holder(1, 800));
         assertThat(room.bytesUntilOverdrawn(1, 800, 50)).isZero();
         assertThat(room.bytesUntilOverdrawn(1, 801, 49)).isNegative();
         assertThat(room.hasReserve(1, 800, 50)).isTrue();
@@ -57,7 +57,7 @@ class MemoryBudgetTest {
 
         used = 100;
         room.rebalance(() -> Map.of(2, 100L));
-        assertThat(room.crowding().largest()).isEmpty();
+        assertThat(room.fairShares().largest()).isEmpty();
     }
 
     @Test

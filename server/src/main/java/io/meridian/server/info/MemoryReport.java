@@ -7,7 +7,7 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.router.ClientStats;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
-import io.meridian.store.memory.Crowding;
+import io.meridian.store.memory.FairShares;
 import io.meridian.store.memory.MemoryRules;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -51,7 +51,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         addScripts(lines, own.scripts());
         addLines(lines, "maxmemory", rules.bytesMax());
         lines.add("maxmemory_database:" + rules.bytesMaxOf(own.id()));
-        lines.add(shareLine(store.crowding(), own.id()));
+        lines.add(shareLine(store.fairShares(), own.id()));
         lines.add("maxmemory_policy:" + rules.policyOf(own.id()).configName());
         lines.add("mem_clients_normal:" + clients.get().memoryBytes());
         lines.add("mem_allocator:jvm");
@@ -74,8 +74,8 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         return lines;
     }
 
-    static String shareLine(Crowding crowding, int database) {
-        return "maxmemory_share:" + crowding.shareOf(database).orElse(0L);
+    static String shareLine(FairShares fairShares, int database) {
+        return "maxmemory_share:" + fairShares.shareOf(database).orElse(0L);
     }
 
     static void addScripts(List<String> lines, DatabaseReport.Scripts scripts) {
@@ -140,14 +140,15 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
 
     /** The reply to MEMORY DOCTOR: how full a database is, and what to do if it is nearly full. */
     String advice(DatabaseReport database) {
-        return shareAdvice(store.crowding(), database)
+        return shareAdvice(store.fairShares(), database)
                 .orElseGet(
                         () -> advice(store.memoryRules(), database.id(), store.memoryBytes(), database.memoryBytes()));
     }
 
     /** Empty unless the database has reached its share of a nearly full node. */
-    static Optional<String> shareAdvice(Crowding crowding, DatabaseReport database) {
-        return crowding.shareOf(database.id())
+    static Optional<String> shareAdvice(FairShares fairShares, DatabaseReport database) {
+        return fairShares
+                .shareOf(database.id())
                 .map(share -> "This database uses " + readable(database.memoryBytes())
                         + ". Its node is nearly full, and leaves it " + readable(share)
                         + ", whatever its own limit. Commands that need more are refused: remove data, turn on "

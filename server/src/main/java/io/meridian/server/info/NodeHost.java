@@ -50,7 +50,7 @@ public final class NodeHost implements Host {
             Supplier<Topology> topology) {
         this.router = router;
         this.store = store;
-        this.tenant = new TenantReport(router, limits, store.crowding());
+        this.tenant = new TenantReport(router, limits, store.fairShares());
         Supplier<ClientStats> figures = () -> router.get().sessions().stats();
         this.settings = new NodeSettings(
                 config, limits, counters.slowLog(), () -> router.get().sessions());

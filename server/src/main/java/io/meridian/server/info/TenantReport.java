@@ -8,7 +8,7 @@ import io.meridian.router.Router;
 import io.meridian.router.SubscriptionStats;
 import io.meridian.router.stats.BlockedKeys;
 import io.meridian.router.stats.Traffic;
-import io.meridian.store.memory.Crowding;
+import io.meridian.store.memory.FairShares;
 import io.meridian.store.memory.MemoryRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 final class TenantReport {
     private final Supplier<Router> router;
     private final LiveLimits limits;
-    private final Crowding crowding;
+    private final FairShares fairShares;
     // The totals at each database's last CONFIG RESETSTAT.
     private final Map<Integer, Totals> baselines = new ConcurrentHashMap<>();
 
@@ -31,10 +31,10 @@ final class TenantReport {
         static final Totals NONE = new Totals(0, 0, 0, 0);
     }
 
-    TenantReport(Supplier<Router> router, LiveLimits limits, Crowding crowding) {
+    TenantReport(Supplier<Router> router, LiveLimits limits, FairShares fairShares) {
         this.router = router;
         this.limits = limits;
-        this.crowding = crowding;
+        this.fairShares = fairShares;
     }
 
     List<String> clients(Session caller) {
@@ -74,7 +74,7 @@ final class TenantReport {
         MemoryReport.addScripts(lines, own.scripts());
         MemoryReport.addLines(lines, "maxmemory", rules.bytesMax());
         lines.add("maxmemory_database:" + rules.bytesMax());
-        lines.add(MemoryReport.shareLine(crowding, own.id()));
+        lines.add(MemoryReport.shareLine(fairShares, own.id()));
         lines.add("maxmemory_policy:" + rules.policy().configName());
         lines.add(
                 "mem_clients_normal:" + router.get().sessions().stats(own.id()).memoryBytes());
@@ -124,7 +124,7 @@ final class TenantReport {
 
     /** The reply to MEMORY DOCTOR. */
     String memoryAdvice(DatabaseReport own) {
-        return MemoryReport.shareAdvice(crowding, own)
+        return MemoryReport.shareAdvice(fairShares, own)
                 .orElseGet(() ->
                         MemoryReport.advice(limits.memoryOf(own.id()), own.id(), own.memoryBytes(), own.memoryBytes()));
     }

@@ -60,7 +60,7 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
 
     @Override
     public Optional<Long> memoryShareBytes(DatabaseRecord record) {
-        return serving.store().crowding().shareOf(record.getId());
+        return serving.store().fairShares().shareOf(record.getId());
     }
 
     @Override

@@ -3,13 +3,13 @@ package io.meridian.server.node;
 
 import io.meridian.control.doctor.ClockOffsetCheck;
 import io.meridian.control.doctor.Doctor;
+import io.meridian.control.doctor.FairShareCheck;
 import io.meridian.control.doctor.LoadChecks;
 import io.meridian.control.doctor.MachineChecks;
 import io.meridian.control.doctor.QueueStatuses;
 import io.meridian.control.doctor.RecentAudit;
 import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.doctor.SegmentCheck;
-import io.meridian.control.doctor.ShareCheck;
 import io.meridian.control.doctor.TimeCheck;
 import io.meridian.metadata.Catalog;
 import io.meridian.router.audit.Audit;
@@ -38,7 +38,7 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
         doctor.check("the clock", () -> MachineChecks.clock(store));
         doctor.check("the groups' clocks", () -> ClockOffsetCheck.findings(store));
         doctor.check("memory", () -> MachineChecks.memory(store, catalog.databases()));
-        doctor.reportMemory(() -> ShareCheck.finding(store, catalog));
+        doctor.reportMemory(() -> FairShareCheck.finding(store, catalog));
         doctor.check("clients", () -> LoadChecks.commands(serving.router()));
         doctor.check(
                 "big keys",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
-import io.meridian.control.doctor.ShareCheck;
+import io.meridian.control.doctor.FairShareCheck;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
@@ -101,7 +101,7 @@ final class ServingMeters {
 
     private static MetricFamily sharesOf(Serving serving) {
         Map<Map<String, String>, Long> values = new HashMap<>();
-        ShareCheck.sizes(serving.store(), serving.router().catalog())
+        FairShareCheck.sizes(serving.store(), serving.router().catalog())
                 .forEach((name, bytes) -> values.put(Map.of("database", name), bytes));
         return new MetricFamily(
                 "meridian.memory.share.reached.bytes",

@@ -3,34 +3,27 @@ package io.meridian.store.memory;
 
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells which databases have reached their share of a nearly full node, and cannot evict. One thread updates it. */
-public final class Crowding {
-    private static final Logger LOG = LoggerFactory.getLogger(Crowding.class);
+/** Tells which databases have reached their fair share of a nearly full node, and cannot evict. One thread updates it. */
+public final class FairShares {
+    private static final Logger LOG = LoggerFactory.getLogger(FairShares.class);
 
     /** Bounds the length of messages, and the number of metric series. */
     private static final int DATABASES_MAX = 5;
 
-    /** Bounds {@link #logged} on a node that stays full while databases come and go. */
-    private static final int LOGGED_MAX = 1_000;
-
     /** A database by its id, and its resident bytes. */
     public record Holder(int database, long bytes) {}
 
-    // Each database is logged once while the node stays nearly full.
-    private final Set<Integer> logged = new HashSet<>();
     private volatile List<Holder> largest = List.of();
     private volatile Map<Integer, Long> shares = Map.of();
 
-    Crowding() {}
+    FairShares() {}
 
     /** The largest of those databases, largest first. */
     public List<Holder> largest() {
@@ -66,12 +59,10 @@ public final class Crowding {
             }
         }
         shares = binding;
+        List<Holder> before = largest;
         largest = holders.stream().limit(DATABASES_MAX).toList();
-        if (sizes.isEmpty() || logged.size() >= LOGGED_MAX) {
-            logged.clear();
-        }
         for (Holder holder : largest) {
-            if (logged.add(holder.database)) {
+            if (before.stream().noneMatch(known -> known.database == holder.database)) {
                 LOG.warn(
                         "memory is nearly full, and the database with id {} holds {} of {} MiB: its writes get OOM"
                                 + " first, so that smaller databases keep room. Run 'meridian admin doctor'",

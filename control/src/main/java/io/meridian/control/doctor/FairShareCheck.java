@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Names the databases that have filled this node's memory up to their share. Never blocks. */
-public final class ShareCheck {
-    private ShareCheck() {}
+public final class FairShareCheck {
+    private FairShareCheck() {}
 
     /** Their bytes by name, largest first. */
     public static Map<String, Long> sizes(Store store, Catalog catalog) {
         Map<String, Long> sizes = new LinkedHashMap<>();
-        store.crowding()
+        store.fairShares()
                 .largest()
                 .forEach(holder ->
                         catalog.find(holder.database()).ifPresent(known -> sizes.put(known.name(), holder.bytes())));
