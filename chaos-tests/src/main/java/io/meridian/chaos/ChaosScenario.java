@@ -193,7 +193,8 @@ public final class ChaosScenario {
                                     .formatted((System.nanoTime() - healed) / 1_000_000))
                             : new Verdict.Broken("only %d operations succeeded within %s of healing"
                                     .formatted(recorder.acknowledged() - before, RECOVERY_TIMEOUT)));
-            if (settings.faultDuration().compareTo(Coverage.LEADER_KILL_REQUIRED_AFTER) < 0) {
+            Duration available = Coverage.availableTime(settings.faultDuration(), faults.injected());
+            if (available.compareTo(Coverage.LEADER_KILL_REQUIRED_AFTER) < 0) {
                 // On a busy machine, a run this short may not have seen every kind of operation yet.
                 var _ = Await.until(
                         RECOVERY_TIMEOUT,

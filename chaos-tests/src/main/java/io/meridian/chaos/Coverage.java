@@ -50,7 +50,8 @@ final class Coverage {
             List<Operation> history,
             int restOperations,
             List<Injection> injected) {
-        long seconds = faultDuration.toSeconds();
+        Duration available = availableTime(faultDuration, injected);
+        long seconds = available.toSeconds();
         List<Operation> acknowledged = history.stream().filter(Operation::isOk).toList();
         long unknown = history.stream().filter(Operation::isUnknown).count();
         long session = reads(acknowledged, Level.SESSION);
@@ -76,7 +77,7 @@ final class Coverage {
         require(missing, countSuccessful(Call.Admit.class, acknowledged), others, "calls admitted by a rate limit");
         require(missing, countSuccessful(Call.Receive.class, acknowledged), others, "messages received");
         List<Fault> due = faults.stream()
-                .filter(fault -> faultDuration.compareTo(TIME_PER_FAULT.multipliedBy(faults.size())) >= 0
+                .filter(fault -> available.compareTo(TIME_PER_FAULT.multipliedBy(faults.size())) >= 0
                         || (fault.equals(FaultTable.FIRST) && faultDuration.compareTo(LEADER_KILL_REQUIRED_AFTER) >= 0))
                 .toList();
         missing.addAll(notInjected(due, injected));
@@ -96,6 +97,13 @@ final class Coverage {
         return missing.isEmpty()
                 ? new Verdict.Holds(seen)
                 : new Verdict.Broken(seen + "; missing: " + String.join(", ", missing));
+    }
+
+    /** The part of a run in which progress is expected. Outages never shorten it so far that nothing is required. */
+    static Duration availableTime(Duration faultDuration, List<Injection> injected) {
+        Duration left = injected.stream().map(Injection::outage).reduce(faultDuration, Duration::minus);
+        Duration min = faultDuration.compareTo(TIME_PER_FAULT) < 0 ? faultDuration : TIME_PER_FAULT;
+        return left.compareTo(min) < 0 ? min : left;
     }
 
     /** Checks that each of these faults was injected. */

@@ -101,6 +101,19 @@ class CoverageTest {
     }
 
     @Test
+    void noProgressIsRequiredDuringAnOutageButEveryKindOfOperationIs() {
+        enough();
+        history.removeIf(operation -> operation.call() instanceof Call.CompareAndSet);
+        injected.add(new Injection("starve voters", "us-1", LONG));
+        assertMissing("at least 1 acknowledged transactions");
+
+        transactions(1);
+
+        assertThat(Coverage.check(LONG, FAULTS, history, restOperations, injected))
+                .isInstanceOf(Verdict.Holds.class);
+    }
+
+    @Test
     void aLeaderMustHaveBeenKilled() {
         enough();
         injected.replaceAll(_ -> new Injection(OTHER.name(), "us-1"));

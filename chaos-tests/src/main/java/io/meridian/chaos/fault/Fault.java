@@ -13,6 +13,11 @@ public interface Fault {
         return false;
     }
 
+    /** Whether the fault hits all voters, so that clients may get little or nothing done while it lasts. */
+    default boolean isOutage() {
+        return false;
+    }
+
     /** Injects the fault now; empty if there is no suitable victim, or the quorum would be lost. */
     Optional<ActiveFault> inject(FaultContext context);
 }

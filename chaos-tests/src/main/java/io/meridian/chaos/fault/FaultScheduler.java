@@ -152,7 +152,10 @@ public final class FaultScheduler {
                                     fault.name(),
                                     activeFault.victims(),
                                     activeFault.duration().toMillis()));
-                    injected.add(new Injection(fault.name(), activeFault.victims()));
+                    injected.add(new Injection(
+                            fault.name(),
+                            activeFault.victims(),
+                            fault.isOutage() ? activeFault.duration() : Duration.ZERO));
                     return undos.add(
                             new Undo(System.nanoTime() + activeFault.duration().toNanos(), activeFault));
                 })

@@ -26,6 +26,11 @@ record Starvation() implements Fault {
     }
 
     @Override
+    public boolean isOutage() {
+        return true;
+    }
+
+    @Override
     public Optional<ActiveFault> inject(FaultContext context) {
         List<String> voters = context.voters();
         if (context.leader().isEmpty() || !voters.stream().allMatch(context::isUnaffected)) {
