@@ -39,7 +39,8 @@ public final class GroupClock {
     private volatile @Nullable Timeline timeline;
     // How far group time is ahead of the agreed wall clock; whole milliseconds, as entries record it.
     private volatile long aheadMicros;
-    private volatile boolean isExact;
+    // How far the time may lag the group's: the delay of the quickest report so far.
+    private volatile long lagMicrosMax = Long.MAX_VALUE;
     private volatile @Nullable Long estimateOffsetMicros;
     // Since when an unset clock has received only late answers; negative before the first.
     private long lateSinceMicros = -1;
@@ -75,7 +76,7 @@ public final class GroupClock {
 
     /** Whether the time is set and lags the group's by at most one step, which is accurate enough for a leader. */
     public boolean isExact() {
-        return isExact;
+        return lagMicrosMax <= STEP_MICROS;
     }
 
     /** The group time; 0 while it is unknown. */
@@ -107,9 +108,19 @@ public final class GroupClock {
         return micros() - aheadMicros;
     }
 
-    /** How far this node's wall clock is ahead of the agreed wall clock; 0 while the time is unknown. */
+    /**
+     * How far this node's wall clock is ahead of the agreed wall clock; 0 while the time is unknown. It omits what late
+     * reports or a stall of this thread can explain.
+     */
     public long wallAheadMillis() {
-        return isSet() ? (clock.wallMicros() - agreedClockMicros()) / MILLI : 0;
+        if (!isSet()) {
+            return 0;
+        }
+        long lag = isExact() ? 0 : lagMicrosMax;
+        long earliest = agreedClockMicros();
+        long wall = clock.wallMicros();
+        long latest = agreedClockMicros();
+        return (wall < earliest ? wall - earliest : Math.max(0, Math.max(0, wall - latest) - lag)) / MILLI;
     }
 
     public long aheadMillis() {
@@ -141,7 +152,7 @@ public final class GroupClock {
         long surelyAhead = Math.max(0, local - (leaderMicros + lateMicros));
         timeline = new Timeline(
                 now, Math.max(local, leaderMicros), Math.min(0, leaderMicros - local), -beyondSmall(surelyAhead));
-        isExact |= lateMicros <= STEP_MICROS;
+        lagMicrosMax = Math.min(lagMicrosMax, lateMicros);
     }
 
     /**
@@ -180,7 +191,7 @@ public final class GroupClock {
         long agreedClock = agreedClockMicros + now - atMicros;
         long reached = Math.max(lastMillis * MILLI, microsAt(now));
         timeline = new Timeline(now, Math.max(reached, agreedClock + aheadMicros), 0, 0);
-        isExact = true;
+        lagMicrosMax = 0;
         correct(now, agreedClock, agreedClock, 0, false);
     }
 

@@ -78,6 +78,21 @@ final class TimekeeperTest {
         assertThat(group.isExact()).isFalse();
     }
 
+    /** As on a node that is starved of CPU. */
+    @Test
+    void aLateAnswerIsNotMistakenForAWallClockThatIsAhead() {
+        group.follow(now - 4 * SECOND, 5 * SECOND);
+        now += GroupClock.LATE_TIMEOUT_MICROS;
+        group.follow(now - 4 * SECOND, 5 * SECOND);
+        assertThat(group.wallAheadMillis()).isZero();
+
+        group.aheadMillis(60_000);
+        assertThat(group.wallAheadMillis()).as("beyond the answer's delay").isEqualTo(59_000);
+
+        group.follow(now, 0);
+        assertThat(group.wallAheadMillis()).isEqualTo(60_000);
+    }
+
     @Test
     void anAlwaysSlowNetworkEventuallySetsTheClock() {
         group.follow(now - 2 * SECOND, 2 * SECOND);
