@@ -26,6 +26,11 @@ public final class ProbeLink implements AutoCloseable {
     /** The most unanswered probes: enough for a round trip of three seconds. */
     private static final int UNANSWERED_MAX = 32;
 
+    /** After a silent stream, the next one may be silent twice as long, up to this factor, during its first minute. */
+    private static final int PATIENCE_MAX = 4;
+
+    private static final long PATIENT_NANOS = Duration.ofMinutes(1).toNanos();
+
     private static final Backoff RETRY = Backoff.oncePer(Duration.ofMillis(500));
 
     /** Receives the answers. */
@@ -47,6 +52,7 @@ public final class ProbeLink implements AutoCloseable {
     // Guarded by this object's monitor. Answers arrive on the event loop and touch only their own stream.
     private final ReconnectingStream<Stream> stream;
     private long number;
+    private int nextPatience = 1;
 
     public ProbeLink(PeerIdentity self, String node, PeerChannels channels, NodeClock clock, Listener listener) {
         this.self = self;
@@ -74,7 +80,9 @@ public final class ProbeLink implements AutoCloseable {
         }
         if (open.unanswered.size() >= UNANSWERED_MAX) {
             // A node that still answers is only slow, and a new connection would make it slower.
-            if (clock.nanos() - open.heardNanos > channels.silence().toNanos()) {
+            int patience = clock.nanos() - open.openedNanos < PATIENT_NANOS ? open.patience : 1;
+            if (clock.nanos() - open.heardNanos > patience * channels.silence().toNanos()) {
+                nextPatience = Math.min(PATIENCE_MAX, 2 * patience);
                 closeChannel();
             }
             return;
@@ -105,7 +113,8 @@ public final class ProbeLink implements AutoCloseable {
             stream.failed();
             return null;
         }
-        Stream fresh = new Stream(opened);
+        Stream fresh = new Stream(opened, nextPatience);
+        nextPatience = 1;
         stream.opening(fresh);
         fresh.questions = StorePeerGrpc.newStub(opened).freshness(fresh);
         return fresh;
@@ -129,6 +138,8 @@ public final class ProbeLink implements AutoCloseable {
     /** Receives the answers on one stream. */
     private final class Stream implements StreamObserver<FreshnessAnswer> {
         private final ManagedChannel channel;
+        private final int patience;
+        private final long openedNanos = clock.nanos();
         private final Map<Long, SentProbe> unanswered = new ConcurrentHashMap<>();
         private volatile boolean isBroken;
         // When the last answer arrived, or else when the stream was opened.
@@ -137,8 +148,9 @@ public final class ProbeLink implements AutoCloseable {
         private volatile @Nullable ClockOffset distance;
         private @Nullable StreamObserver<FreshnessQuestion> questions;
 
-        Stream(ManagedChannel channel) {
+        Stream(ManagedChannel channel, int patience) {
             this.channel = channel;
+            this.patience = patience;
         }
 
         @Override

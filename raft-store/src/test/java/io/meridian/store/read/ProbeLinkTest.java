@@ -89,12 +89,30 @@ final class ProbeLinkTest {
 
     @Test
     void aSilentLeaderGetsANewConnection() {
+        staySilentUntilReconnected();
+    }
+
+    private void staySilentUntilReconnected() {
         tick(UNANSWERED_MAX);
         eventually("the probes have arrived", () -> questions.get() == UNANSWERED_MAX);
 
         tick(25);
 
         eventually("a second stream is open", () -> streams.size() == 2);
+    }
+
+    @Test
+    void theConnectionAfterASilentOneWaitsTwiceAsLong() {
+        staySilentUntilReconnected();
+
+        tick(80);
+        streams.get(1)
+                .onNext(FreshnessAnswer.newBuilder()
+                        .setNumber(UNANSWERED_MAX + 1)
+                        .build());
+
+        eventually("the answer after 8 s is received", () -> answers.get() == 1);
+        assertThat(streams).hasSize(2);
     }
 
     private void tick(int times) {
