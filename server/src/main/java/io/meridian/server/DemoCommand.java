@@ -278,6 +278,7 @@ final class DemoCommand implements Callable<Integer> {
         stopping.countDown();
         try {
             stopped.await();
+            Logs.flush();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -127,6 +127,7 @@ final class EdgeCommand implements Callable<Integer> {
     private static void stop(EdgeServer server) {
         LOG.info("stopping");
         server.close();
+        Logs.flush();
         LOG.info("stopped");
     }
 

@@ -105,6 +105,7 @@ final class ServerCommand implements Callable<Integer> {
     private static void stop(Node node) {
         LOG.info("stopping");
         node.close();
+        Logs.flush();
         LOG.info("stopped");
     }
 }

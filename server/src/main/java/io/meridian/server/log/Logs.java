@@ -34,7 +34,28 @@ public final class Logs {
             "com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage");
     private static final String TEXT = "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level [%thread] %logger{30} - %msg%n";
 
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(Logs::flush, "stop"));
+    }
+
     private Logs() {}
+
+    /** Logs the pending summaries of repeated warnings. It runs at exit; a shutdown hook that logs must end with it. */
+    public static void flush() {
+        flush((LoggerContext) LoggerFactory.getILoggerFactory());
+    }
+
+    static void flush(LoggerContext context) {
+        context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
+                .iteratorForAppenders()
+                .forEachRemaining(appender -> {
+                    for (var filter : appender.getCopyOfAttachedFiltersList()) {
+                        if (filter instanceof RepeatedWarnings repeated) {
+                            repeated.summarize();
+                        }
+                    }
+                });
+    }
 
     /** Configures logging from the settings, tagged with the node's name. */
     public static void configure(LoggingSettings settings, String node) {

@@ -78,7 +78,8 @@ final class RepeatedWarnings extends Filter<ILoggingEvent> {
         return count;
     }
 
-    private void summarize() {
+    /** Ends the period. */
+    void summarize() {
         List<Repeats> ended;
         synchronized (this) {
             ended = List.copyOf(kinds.values());

@@ -156,6 +156,18 @@ final class LogsTest {
     }
 
     @Test
+    void omittedWarningsAreCountedAtExit() {
+        String log = logged(new LoggingSettings(LogLevel.INFO, LogFormat.TEXT), () -> {
+            for (int i = 0; i < 100; i++) {
+                context.getLogger("io.meridian.Some").warn("no reply in {} ms", i);
+            }
+            Logs.flush(context);
+        });
+
+        assertThat(log).contains("95 more like this in 30 s: no reply in 99 ms");
+    }
+
+    @Test
     void omittedWarningsAreCountedAtTheEndOfThePeriod() throws IOException {
         List<String> lines = new ArrayList<>();
         AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
