@@ -44,6 +44,7 @@ public final class Http2Peer implements AutoCloseable {
     private boolean grantsWindow = true;
     private int lastStream = -1;
     private int goAwayCode = -1;
+    private String goAwayText = "";
     private int pongs;
     private boolean isEnded;
 
@@ -250,6 +251,12 @@ public final class Http2Peer implements AutoCloseable {
         return goAwayCode;
     }
 
+    /** Reads until GOAWAY, and returns its debug data. */
+    String goAwayText() {
+        var _ = goAwayCode();
+        return goAwayText;
+    }
+
     /** Reads until the connection closes. */
     void readToEnd() {
         while (!isEnded) {
@@ -309,8 +316,11 @@ public final class Http2Peer implements AutoCloseable {
             case RST_STREAM ->
                 stream(id).reset = Unpooled.wrappedBuffer(payload).readInt();
             case PING -> pongs++;
-            case GOAWAY ->
-                goAwayCode = Unpooled.wrappedBuffer(payload).skipBytes(4).readInt();
+            case GOAWAY -> {
+                ByteBuf fields = Unpooled.wrappedBuffer(payload);
+                goAwayCode = fields.skipBytes(4).readInt();
+                goAwayText = fields.toString(StandardCharsets.UTF_8);
+            }
             case SETTINGS -> {
                 ByteBuf pairs = Unpooled.wrappedBuffer(payload);
                 while (pairs.isReadable()) {

@@ -282,6 +282,17 @@ class Http2Test {
                 .isEqualTo(200);
         Answer tooLarge = http.ask("GET", "/ping", "", "x: " + "a".repeat(RestFixture.HEADER_MAX));
         assertThat(tooLarge.status()).isEqualTo(431);
+        assertThat(tooLarge.body()).contains("max header size exceeded. Limit: " + RestFixture.HEADER_MAX + " bytes");
+        assertThat(http.ask("GET", "/ping", "").status()).isEqualTo(200);
+    }
+
+    @Test
+    void headersFarAboveTheLimitGetAGoAwayThatNamesIt() {
+        // Otherwise the client would acknowledge the settings on a closed socket, and read no further.
+        assertThat(http.ask("GET", "/ping", "").status()).isEqualTo(200);
+        var _ = http.open("GET", "/ping", WHOLE, "x: " + "~".repeat(2 * RestFixture.HEADER_MAX));
+
+        assertThat(http.goAwayText()).contains("max header size exceeded. Limit: " + RestFixture.HEADER_MAX + " bytes");
     }
 
     @Test

@@ -12,6 +12,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameCodec;
@@ -118,10 +120,18 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
                 .addLast(new Http2Connection(streams, budget));
     }
 
-    /** Exposes the builder method that takes an existing connection object. */
+    /** Builds a {@link HeaderLimitCodec} on an existing connection object. */
     private static final class Builder extends Http2FrameCodecBuilder {
         Builder(DefaultHttp2Connection connection) {
             var _ = connection(connection);
+        }
+
+        @Override
+        protected Http2FrameCodec build(
+                Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
+            Http2FrameCodec codec = new HeaderLimitCodec(encoder, decoder, settings);
+            codec.gracefulShutdownTimeoutMillis(gracefulShutdownTimeoutMillis());
+            return codec;
         }
     }
 
