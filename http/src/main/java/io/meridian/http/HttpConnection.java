@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -325,6 +326,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void requireProgress(ChannelHandlerContext context, ChannelFuture written) {
         long before = unsentBytes(context);
         Runnable check = () -> {
+            // Linux reports a socket as writable only once a third of its buffer is free, but takes bytes earlier.
+            if (context.channel().unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
+                socket.forceFlush();
+            }
+            if (written.isDone()) {
+                return;
+            }
             if (unsentBytes(context) < before) {
                 requireProgress(context, written);
             } else {

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
@@ -212,6 +213,26 @@ final class HttpListenerTest {
                 // The pause is the slow link.
                 Thread.sleep(60);
             }
+            assertThat(received).isGreaterThan(LARGE_BYTES);
+        }
+    }
+
+    /** Within a timeout, it reads far less than the third of the send buffer that makes the socket writable. */
+    @Test
+    void clientThatReadsLessThanTheSocketBuffersStaysConnected() throws Exception {
+        try (HttpListener impatient = listen(Duration.ofSeconds(3));
+                Socket socket = new Socket()) {
+            socket.setReceiveBufferSize(32 << 10);
+            socket.setSoTimeout(30_000);
+            socket.connect(impatient.address());
+            socket.getOutputStream().write(("GET /large HTTP/1.1\r\n" + CLOSE).getBytes(UTF_8));
+            long received = 0;
+            for (int i = 0; i < 70; i++) {
+                received += socket.getInputStream().readNBytes(16 << 10).length;
+                // The pause is the slow link.
+                Thread.sleep(100);
+            }
+            received += socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             assertThat(received).isGreaterThan(LARGE_BYTES);
         }
     }

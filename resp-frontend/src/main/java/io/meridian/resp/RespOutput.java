@@ -10,6 +10,7 @@ import io.meridian.router.LoopContext;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.listener.IoUringSockets;
+import io.meridian.router.listener.WriteProgress;
 import io.meridian.router.stats.Incident;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -100,7 +101,12 @@ final class RespOutput {
         this.context = context;
         this.session = session;
         this.replies = new ReplyQueue(limits.commandsMax(), this::onReply);
-        this.watchdog = new SlowClientWatchdog(connection, this, limits, context.executor());
+        this.watchdog = new SlowClientWatchdog(
+                connection,
+                this,
+                new WriteProgress(context.channel(), () -> submittedBytes),
+                limits,
+                context.executor());
     }
 
     // ---------------------------------------------------------------- reply slots
@@ -464,9 +470,7 @@ final class RespOutput {
 
     /** The unsent bytes in the channel's outbound buffer, including Netty's overhead per entry. */
     long unsentBytes() {
-        ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
-        // Netty counts the first entry in full until all of it is sent.
-        return unsent == null ? 0 : unsent.totalPendingWriteBytes() - unsent.currentProgress();
+        return WriteProgress.unsentBytes(context.channel());
     }
 
     /** The bytes that the client has not read: unsent bytes, plus those not yet passed to the channel. */
@@ -479,14 +483,6 @@ final class RespOutput {
     long approximateUnreadBytes() {
         ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
         return replies.bytes() + (unsent == null ? 0 : unsent.totalPendingWriteBytes());
-    }
-
-    /**
-     * The bytes that the client has read. A new write lowers the value slightly (Netty's overhead), and never raises
-     * it.
-     */
-    long deliveredBytes() {
-        return submittedBytes - unsentBytes();
     }
 
     /** Starts the watchdog, which disconnects the client if it has to make progress and does not. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.resp;
 
+import io.meridian.router.listener.WriteProgress;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -16,13 +17,20 @@ final class SlowClientWatchdog {
 
     private final RespConnection connection;
     private final RespOutput output;
+    private final WriteProgress progress;
     private final RespLimits limits;
     private final EventExecutor loop;
     private boolean isScheduled;
 
-    SlowClientWatchdog(RespConnection connection, RespOutput output, RespLimits limits, EventExecutor loop) {
+    SlowClientWatchdog(
+            RespConnection connection,
+            RespOutput output,
+            WriteProgress progress,
+            RespLimits limits,
+            EventExecutor loop) {
         this.connection = connection;
         this.output = output;
+        this.progress = progress;
         this.limits = limits;
         this.loop = loop;
     }
@@ -35,11 +43,14 @@ final class SlowClientWatchdog {
             return;
         }
         isScheduled = true;
-        long before = progress();
+        progress.mark();
+        long activity = connection.activity();
         var _ = loop.schedule(
                 () -> {
+                    // Sending counts too: some clients read only after sending everything.
+                    boolean hasAdvanced = progress.hasAdvanced() || connection.activity() != activity;
                     isScheduled = false;
-                    if (progress() <= before && mustMakeProgress()) {
+                    if (!hasAdvanced && mustMakeProgress()) {
                         disconnect();
                     }
                     start();
@@ -58,14 +69,6 @@ final class SlowClientWatchdog {
                 : output.unreadBytes() > limits.outputBytesMax()
                         || connection.isInputSuspended()
                         || connection.isBlockingOthers();
-    }
-
-    /**
-     * A counter that grows while the client reads replies or sends input. Some clients read only after sending
-     * everything.
-     */
-    private long progress() {
-        return output.deliveredBytes() + connection.activity();
     }
 
     private void disconnect() {

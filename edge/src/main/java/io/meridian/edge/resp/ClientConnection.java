@@ -5,6 +5,7 @@ import io.meridian.resp.ConnectionFaults;
 import io.meridian.resp.RespLoop;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
+import io.meridian.router.listener.WriteProgress;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -31,6 +32,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private final Client client;
     private final ProxySession session;
     private final ClientInput input;
+    private final WriteProgress progress;
     private @Nullable Future<?> timer;
     // Changes whenever the client sends, or has read enough for the edge to write again.
     private long activity;
@@ -43,6 +45,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         this.client = new Client(channel, loop, budgets, this::advance);
         this.session = new ProxySession(services, client);
         this.input = new ClientInput(session, client, services.settings().requestBytesMax());
+        this.progress = new WriteProgress(channel, client.output()::writtenBytes);
+        WriteProgress.relayInSmallSteps(channel);
     }
 
     @Override
@@ -134,9 +138,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 || client.memory().awaitsReading();
         if (timer == null && !isLingering && channel.isOpen() && holdsMemory) {
             long activityBefore = activity;
-            long unreadBefore = channel.bytesBeforeWritable();
-            timer = channel.eventLoop()
-                    .schedule(() -> check(activityBefore, unreadBefore), STALL_MILLIS, TimeUnit.MILLISECONDS);
+            progress.mark();
+            timer = channel.eventLoop().schedule(() -> check(activityBefore), STALL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -144,9 +147,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         return !channel.isWritable() && input.isWaiting();
     }
 
-    private void check(long activityBefore, long unreadBefore) {
+    private void check(long activityBefore) {
+        boolean isIdle = !progress.hasAdvanced() && activity == activityBefore;
         timer = null;
-        boolean isIdle = activity == activityBefore && channel.bytesBeforeWritable() == unreadBefore;
         boolean blocksOthers = input.blocksOthers() || client.memory().awaitsReading();
         if (isIdle && (isClosing || blocksOthers || (isNotReading() && !input.wantsMore(false)))) {
             close();

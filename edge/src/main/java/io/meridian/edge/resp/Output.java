@@ -22,6 +22,7 @@ final class Output {
     private final RespLoop loop;
     private @Nullable ByteBuf chunk;
     private boolean needsFlush;
+    private long writtenBytes;
 
     Output(Channel channel, RespLoop loop) {
         this.channel = channel;
@@ -33,10 +34,15 @@ final class Output {
         return channel.isWritable();
     }
 
+    /** The total that was passed to the channel. */
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
     void write(Reply reply, int protocol) {
         RespWriter writer = loop.borrow();
         writer.write(reply, protocol);
-        // A channel frees only whole buffers, and only that shows that a slow client is still reading.
+        // A channel frees only whole buffers.
         for (int from = 0; from < writer.length(); from += CHUNK_BYTES) {
             int length = Math.min(CHUNK_BYTES, writer.length() - from);
             reserve(length).writeBytes(writer.array(), from, length);
@@ -84,6 +90,7 @@ final class Output {
         if (full != null) {
             chunk = null;
             needsFlush = true;
+            writtenBytes += full.readableBytes();
             var _ = channel.write(full);
         }
     }

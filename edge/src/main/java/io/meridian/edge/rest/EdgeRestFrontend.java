@@ -22,6 +22,7 @@ import io.meridian.rest.transport.UnsentResponseBudget;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.Proxies;
+import io.meridian.router.listener.WriteProgress;
 import io.netty.channel.Channel;
 
 /** Serves the clients of an edge's REST port, over HTTP/1.1 and HTTP/2. */
@@ -74,6 +75,7 @@ public final class EdgeRestFrontend implements Frontend {
     }
 
     private void serve(Channel channel) {
+        WriteProgress.relayInSmallSteps(channel);
         Timeouts timeouts = new Timeouts(limits.headerMillisMax(), limits.idleMillisMax(), System::nanoTime);
         channel.pipeline()
                 .addLast(timeouts)

@@ -385,7 +385,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
 
     private void write(Exchange exchange, ByteBuf frame) {
         open().session.traffic().written(frame.readableBytes());
-        ChannelFuture written = channel.writeAndFlush(frame);
+        ChannelFuture written = writeTimeout.write(frame);
         var _ = written.addListener(result -> {
             exchange.releaseResponse();
             activeNanos = System.nanoTime();
@@ -393,7 +393,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
                 kill();
             }
         });
-        writeTimeout.watch();
     }
 
     @Override

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest.transport;
 
+import io.meridian.router.listener.WriteProgress;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -42,7 +42,7 @@ public final class Timeouts extends ChannelDuplexHandler {
     private @Nullable Streams streams;
     private boolean wasBusy;
     private long writtenBytes;
-    private long deliveredBytes;
+    private @Nullable WriteProgress progress;
     private long lastProgressNanos;
 
     private enum State {
@@ -202,21 +202,20 @@ public final class Timeouts extends ChannelDuplexHandler {
      * Returns whether responses are waiting for the client, and records whether it has read any since the last call.
      */
     private boolean hasUnsent(ChannelHandlerContext ctx, long now) {
-        ChannelOutboundBuffer buffer = ctx.channel().unsafe().outboundBuffer();
-        long pending = buffer == null ? 0 : buffer.totalPendingWriteBytes();
-        long held = streams == null ? 0 : streams.unsentBytes();
-        long written = streams == null ? writtenBytes : streams.writtenBytes();
-        // Netty counts the first buffer in full even if it is partly sent, and adds an overhead per buffer. So a new
-        // write lowers this value slightly, and never raises it.
-        long delivered = written - pending + (buffer == null ? 0 : buffer.currentProgress());
-        boolean hasUnsent = pending > 0 || held > 0;
+        if (progress == null) {
+            progress = new WriteProgress(ctx.channel(), () -> streams == null ? writtenBytes : streams.writtenBytes());
+        }
+        if (streams != null) {
+            progress.ignoreControlFrames();
+        }
+        boolean hasAdvanced = progress.hasAdvanced();
+        boolean hasUnsent =
+                WriteProgress.unsentBytes(ctx.channel()) > 0 || (streams != null && streams.unsentBytes() > 0);
         // Streaming connections are checked rarely, so do not count the time before the pending data was first seen.
         boolean isNew = state == State.STREAMING && !wasBusy;
-        if (!hasUnsent || isNew || delivered > deliveredBytes) {
+        if (!hasUnsent || isNew || hasAdvanced) {
             lastProgressNanos = now;
         }
-        // Pending PING and SETTINGS frames also lower the value, and sending them later must not count as progress.
-        deliveredBytes = streams == null ? delivered : Math.max(delivered, deliveredBytes);
         return hasUnsent;
     }
 }
