@@ -288,8 +288,6 @@ class Http2Test {
 
     @Test
     void headersFarAboveTheLimitGetAGoAwayThatNamesIt() {
-        // Otherwise the client would acknowledge the settings on a closed socket, and read no further.
-        assertThat(http.ask("GET", "/ping", "").status()).isEqualTo(200);
         var _ = http.open("GET", "/ping", WHOLE, "x: " + "~".repeat(2 * RestFixture.HEADER_MAX));
 
         assertThat(http.goAwayText()).contains("max header size exceeded. Limit: " + RestFixture.HEADER_MAX + " bytes");

@@ -84,7 +84,7 @@ class EdgeRespLargeRepliesIT {
         try (EdgeFixture edge = startEdge();
                 RawResp reader = logIn(edge)) {
             reader.send("SETRANGE large " + (length - 1) + " x").line();
-            Await.until("a hit", () -> isHit(edge, reader, length));
+            Await.until("a hit", () -> isHit(edge, reader, "large", length));
             long bypasses = edge.total(EdgeEvent.BYPASS);
             for (int i = 0; i < count; i++) {
                 stalled.add(
@@ -95,7 +95,7 @@ class EdgeRespLargeRepliesIT {
             readValue(reader.send("GET large"), length);
 
             Await.until("a client is disconnected", () -> edge.value(EdgeGauge.RESP_CONNECTIONS) <= count);
-            Await.until("the budget is free again", () -> isHit(edge, reader, length));
+            Await.until("the budget is free again", () -> isHit(edge, reader, "large", length));
         } finally {
             for (RawResp client : stalled) {
                 client.close();
@@ -103,10 +103,35 @@ class EdgeRespLargeRepliesIT {
         }
     }
 
-    private static boolean isHit(EdgeFixture edge, RawResp reader, int length) {
+    @Test
+    void aSlowReaderIsKept() throws Exception {
+        int count = 12;
+        int length = 1_000_000;
+        try (EdgeFixture edge = startEdge();
+                RawResp reader = logIn(edge);
+                RawResp slow = logIn(edge)) {
+            reader.send("SETRANGE slow " + (length - 1) + " x").line();
+            Await.until("a hit", () -> isHit(edge, reader, "slow", length));
+            slow.send(Collections.nCopies(count, "GET slow").toArray(String[]::new));
+
+            // 40 KB/s for 25 s. The socket's buffers hold much more than that.
+            assertThat(slow.line()).isEqualTo("$" + length);
+            for (int i = 0; i < 50; i++) {
+                slow.input().skipNBytes(length / 50);
+                Thread.sleep(500);
+            }
+            assertThat(slow.line()).isEmpty();
+
+            for (int i = 1; i < count; i++) {
+                readValue(slow, length);
+            }
+        }
+    }
+
+    private static boolean isHit(EdgeFixture edge, RawResp reader, String key, int length) {
         long hits = edge.total(EdgeEvent.HIT);
         try {
-            readValue(reader.send("GET large"), length);
+            readValue(reader.send("GET " + key), length);
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }

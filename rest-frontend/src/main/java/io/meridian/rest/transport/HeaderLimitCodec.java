@@ -49,6 +49,7 @@ final class HeaderLimitCodec extends Http2FrameCodec {
     protected void onConnectionError(
             ChannelHandlerContext ctx, boolean isOutbound, Throwable cause, @Nullable Http2Exception error) {
         if (!isOutbound && error != null && String.valueOf(error.getMessage()).startsWith(BLOCK_TOO_LARGE)) {
+            // The connection closes once this is sent.
             var _ = goAway(
                     ctx,
                     connection().remote().lastStreamCreated(),
@@ -56,7 +57,8 @@ final class HeaderLimitCodec extends Http2FrameCodec {
                     ByteBufUtil.writeAscii(ctx.alloc(), refusal),
                     ctx.newPromise());
             flush(ctx);
+        } else {
+            super.onConnectionError(ctx, isOutbound, cause, error);
         }
-        super.onConnectionError(ctx, isOutbound, cause, error);
     }
 }
