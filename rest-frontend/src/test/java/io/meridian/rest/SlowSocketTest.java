@@ -23,7 +23,7 @@ class SlowSocketTest {
 
     @Test
     void aSlowReaderIsKeptAndAStoppedOneIsDisconnected() throws Exception {
-        RestLimits limits = new RestLimits(1 << 20, 32 << 20, 1 << 20, 4096, 10, 10, 4_000, 3_600_000);
+        RestLimits limits = new RestLimits(32 << 20, 32 << 20, 32 << 20, 4096, 10, 10, 4_000, 3_600_000);
         long start = System.nanoTime();
         try (RestFixture rest = new RestFixture(limits, () -> (System.nanoTime() - start) * CLOCK_SPEED)) {
             try (HttpPeer http = rest.connect()) {
