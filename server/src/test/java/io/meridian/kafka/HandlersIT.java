@@ -268,7 +268,7 @@ class HandlersIT {
 
     @Test
     void anOversizedRequestIsLoggedWithTheLimit() {
-        Logger logger = (Logger) LoggerFactory.getLogger(RequestCounts.class);
+        Logger logger = (Logger) LoggerFactory.getLogger("io.meridian.kafka.wire.KafkaConnection");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
@@ -280,7 +280,9 @@ class HandlersIT {
             assertThat(log.list)
                     .singleElement()
                     .asString()
-                    .contains("16777216 bytes, and the limit is 10485760", "limits.request-bytes");
+                    .contains(
+                            "client 127.0.0.1: a request has 16777216 bytes, and the limit is 10485760",
+                            "limits.request-bytes");
         } finally {
             logger.detachAppender(log);
         }

@@ -168,7 +168,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
             } catch (InvalidRequestException refused) {
                 if (refused instanceof FrameReader.TooLargeException
                         && open().session.access().isPresent()) {
-                    port.counts().warnOfOversized(remoteAddress(), String.valueOf(refused.getMessage()));
+                    warnOfOversized(refused);
                 }
                 refuseInput(String.valueOf(refused.getMessage()));
             }
@@ -183,6 +183,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         } else if (stallCheck == null && (!slots.isEmpty() || frames.partial() != null)) {
             stallCheck = schedule(this::checkStall, STALL_MILLIS / 2);
         }
+    }
+
+    /** Kafka's protocol cannot tell the client, which only sees a disconnect, and retries for minutes. */
+    private void warnOfOversized(InvalidRequestException refused) {
+        // Each retry has another port, which would keep the log from summarizing them.
+        String host = remoteAddress().replaceFirst(":\\d+$", "");
+        LOG.warn(
+                "disconnecting Kafka client {}: {}. Lower the client's max.request.size, or raise limits.request-bytes",
+                host,
+                refused.getMessage());
     }
 
     /** Takes no more frames, and closes once the earlier ones are answered. */

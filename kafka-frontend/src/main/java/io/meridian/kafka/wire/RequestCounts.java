@@ -8,25 +8,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts the connections and requests of a Kafka port, and the errors in its responses. Thread-safe. */
 public final class RequestCounts {
-    private static final Logger LOG = LoggerFactory.getLogger(RequestCounts.class);
-    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final Map<Outcome, LongAdder> responses = new ConcurrentHashMap<>();
     private final LongAdder refusedFrames = new LongAdder();
     private final Map<ApiKeys, LatencyHistogram> durations;
     private final LongAdder connections = new LongAdder();
-    // Guarded by the monitor.
-    private long nextWarningNanos = System.nanoTime();
 
     /** A kind of request and one of the error codes in its response, by Kafka's names: Produce and NONE. */
     public record Outcome(String api, String error) {}
@@ -53,18 +45,6 @@ public final class RequestCounts {
             responses
                     .computeIfAbsent(new Outcome(api.name, error.name()), _ -> new LongAdder())
                     .increment();
-        }
-    }
-
-    /** Kafka's protocol cannot tell the client, which only sees a disconnect, and retries for minutes. */
-    synchronized void warnOfOversized(String client, String reason) {
-        long now = System.nanoTime();
-        if (now - nextWarningNanos >= 0) {
-            nextWarningNanos = now + WARNING_INTERVAL_NANOS;
-            LOG.warn(
-                    "disconnecting Kafka client {}: {}. Lower the client's max.request.size, or raise limits.request-bytes",
-                    client,
-                    reason);
         }
     }
 

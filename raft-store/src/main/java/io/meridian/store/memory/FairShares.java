@@ -10,7 +10,7 @@ import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells which databases have reached their fair share of a nearly full node, and cannot evict. One thread updates it. */
+/** Tells which databases are at their fair share of a nearly full node, and cannot evict. One thread updates it. */
 public final class FairShares {
     private static final Logger LOG = LoggerFactory.getLogger(FairShares.class);
 
