@@ -165,6 +165,34 @@ final class LiveCatalogTest {
     }
 
     @Test
+    void readOnlyTokenIsToldOfAllKeysWhileItMayScan() {
+        Client owner = client(token(SHOP, 0));
+        router.sessions().setNotificationFilter(SHOP, "KEA");
+        assertThat(owner.call("ACL SETUSER default_ro +scan")).isEqualTo(Reply.OK);
+        Client tracker = client(readOnlyToken(SHOP));
+        Client subscriber = client(readOnlyToken(SHOP));
+        assertThat(tracker.call("CLIENT TRACKING ON BCAST")).isEqualTo(Reply.OK);
+        assertThat(subscriber.call("PSUBSCRIBE __keyspace@0__:*")).isInstanceOf(Reply.Push.class);
+
+        owner.call("SET granted v");
+        assertThat(subscriber.pushes.toString()).contains("granted");
+
+        owner.call("ACL SETUSER default_ro -scan");
+        assertThat(List.of(tracker, subscriber)).allMatch(client -> client.isClosed);
+    }
+
+    @Test
+    void switchingToTheReadOnlyTokenEndsAConnectionThatWouldMissNotifications() {
+        Client client = client(token(SHOP, 0));
+        client.call("HELLO 3");
+        client.call("PSUBSCRIBE __keyspace@0__:*");
+
+        client.offer("AUTH " + readOnlyToken(SHOP));
+
+        assertThat(client.isClosed).isTrue();
+    }
+
+    @Test
     void passwordAloneNeverSelectsACreatedDatabase() {
         Client shop = client(token(SHOP, 0));
         shop.call("ACL SETUSER bob on +@all ~* >" + STRONG);

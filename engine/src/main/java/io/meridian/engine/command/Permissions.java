@@ -47,7 +47,8 @@ public final class Permissions {
             List<Keys> keys,
             boolean allChannels,
             List<Bytes> names,
-            List<Glob> globs) {
+            List<Glob> globs,
+            boolean mayScan) {
         boolean allowsCommand(Spec spec, Args args) {
             if (commands.get(spec.id())) {
                 return true;
@@ -59,7 +60,7 @@ public final class Permissions {
         }
 
         CompiledSelector withoutFirstArguments() {
-            return new CompiledSelector(commands, Map.of(), allKeys, keys, allChannels, names, globs);
+            return new CompiledSelector(commands, Map.of(), allKeys, keys, allChannels, names, globs, mayScan);
         }
 
         CompiledSelector limitedTo(BitSet allowed, List<Spec> granted) {
@@ -68,7 +69,7 @@ public final class Permissions {
             granted.forEach(command -> kept.set(command.id()));
             Map<Integer, Set<String>> keptArguments = new TreeMap<>(firstArguments);
             keptArguments.keySet().removeIf(id -> !allowed.get(id));
-            return new CompiledSelector(kept, keptArguments, allKeys, keys, allChannels, names, globs);
+            return new CompiledSelector(kept, keptArguments, allKeys, keys, allChannels, names, globs, mayScan);
         }
 
         boolean readsAll() {
@@ -123,8 +124,9 @@ public final class Permissions {
                 }
             }
         }
+        boolean mayScan = allowsNamed(commands, table, "SCAN");
         // A change feed shows the names and the values of keys, so it is only for users who could copy them anyway.
-        if (!allowsNamed(commands, table, "SCAN") || !allowsNamed(commands, table, "DUMP")) {
+        if (!mayScan || !allowsNamed(commands, table, "DUMP")) {
             table.named("TOPIC.FEED|ADD")
                     .ifPresent(add -> commands.clear(add.spec().id()));
         }
@@ -140,7 +142,8 @@ public final class Permissions {
                 keys,
                 selector.channels().isAll(),
                 selector.channels().patterns(),
-                selector.channels().patterns().stream().map(Glob::of).toList());
+                selector.channels().patterns().stream().map(Glob::of).toList(),
+                mayScan);
     }
 
     private static boolean allowsNamed(BitSet commands, CommandTable table, String name) {
@@ -197,9 +200,11 @@ public final class Permissions {
                         && own.regionMatches(true, 0, name, 0, name.length()));
     }
 
-    /** Whether these are the permissions of this database's {@link #PUBLIC_USER}. */
-    public boolean arePublicIn(int database) {
-        return DatabaseIds.isCreated(database) && user.equals(PUBLIC_USER);
+    /** Whether this is the database's {@link #PUBLIC_USER}, and its owner has not let it list keys with SCAN. */
+    public boolean hideKeyNamesIn(int database) {
+        return DatabaseIds.isCreated(database)
+                && user.equals(PUBLIC_USER)
+                && selectors.stream().noneMatch(CompiledSelector::mayScan);
     }
 
     /** Whether everything is allowed, so that checks can be skipped. */

@@ -57,9 +57,14 @@ public record Access(
         return version.seen >= 0 && version.latest.get() == version.seen;
     }
 
-    /** Whether this is a created database's read-only token. Anybody may have it, so it must learn no key's name. */
+    /** Whether this is a created database's read-only token. Anybody may have it. */
     public boolean isPublic() {
         return definition.isCreated() && user.equals(User.READER) && !isReadOnlyKey;
+    }
+
+    /** Whether notifications and tracking must not show this client the names of keys. */
+    public boolean hidesKeyNames() {
+        return isPublic() && permissions.hideKeyNamesIn(databaseId());
     }
 
     /** This access for a read-only API key, which has other permissions than its user. */

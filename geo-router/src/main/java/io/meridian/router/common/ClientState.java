@@ -21,7 +21,7 @@ public final class ClientState implements Session.Client {
     private volatile Optional<String> database = Optional.empty();
     private volatile int databaseId = NO_DATABASE;
     private volatile boolean isManaged;
-    private volatile boolean isPublic;
+    private volatile boolean hidesKeyNames;
     private volatile String level = "";
     private volatile String name = "";
     private volatile String libraryName = "";
@@ -114,7 +114,7 @@ public final class ClientState implements Session.Client {
         database = access.map(Access::database);
         databaseId = access.map(Access::databaseId).orElse(NO_DATABASE);
         isManaged = access.isPresent() && access.get().definition().isManaged();
-        isPublic = access.isPresent() && access.get().isPublic();
+        hidesKeyNames = access.isPresent() && access.get().hidesKeyNames();
     }
 
     public void level(String text) {
@@ -222,6 +222,7 @@ public final class ClientState implements Session.Client {
     /** Follows a change of the client's database, which may have been adopted. */
     public void renewed(Access access) {
         isManaged = access.definition().isManaged();
+        hidesKeyNames = access.hidesKeyNames();
     }
 
     /** Whether its database is a managed one, whose clients learn nothing about the rest of the node. */
@@ -332,8 +333,8 @@ public final class ClientState implements Session.Client {
         line.append(' ').append(name).append('=').append(value);
     }
 
-    /** See {@link Access#isPublic}. */
-    public boolean isPublic() {
-        return isPublic;
+    /** See {@link Access#hidesKeyNames}. */
+    public boolean hidesKeyNames() {
+        return hidesKeyNames;
     }
 }

@@ -219,7 +219,7 @@ final class MessageDelivery {
         boolean isByPattern = prefix.length > 1;
         // Iterate over a copy: a push may disconnect a slow client, which removes it from the set.
         for (Subscriptions session : List.copyOf(to)) {
-            if (!session.isPublic() || !revealsKey(message.channel(), isByPattern)) {
+            if (!session.hidesKeyNames() || !revealsKey(message.channel(), isByPattern)) {
                 session.push(push);
             }
         }

@@ -77,8 +77,8 @@ public final class Subscriptions implements Session.PubSub {
         return version;
     }
 
-    boolean isPublic() {
-        return clientState.isPublic();
+    boolean hidesKeyNames() {
+        return clientState.hidesKeyNames();
     }
 
     void push(Reply.Push message) {
@@ -117,15 +117,21 @@ public final class Subscriptions implements Session.PubSub {
                                 .allMatch(name -> permissions.maySubscribe(name, kind.getKey() == Kind.PATTERN)));
     }
 
+    /** Whether a subscription is for notifications about keys that it does not name. */
+    public boolean showKeyNames() {
+        return names.entrySet().stream()
+                .anyMatch(kind -> kind.getValue().stream().anyMatch(name -> isForUnnamedKeys(kind.getKey(), name)));
+    }
+
     void kill() {
         connection.kill();
     }
 
     @Override
     public Reply subscribe(Kind kind, List<Bytes> wanted) {
-        if (isPublic() && wanted.stream().anyMatch(name -> isForUnnamedKeys(kind, name))) {
+        if (hidesKeyNames() && wanted.stream().anyMatch(name -> isForUnnamedKeys(kind, name))) {
             throw new CommandException("NOPERM the read-only token may not subscribe to notifications that show the"
-                    + " names of keys: use SUBSCRIBE __keyspace@0__:KEY, or another user");
+                    + " names of keys: use SUBSCRIBE __keyspace@0__:KEY, or grant it SCAN");
         }
         routing.newest().routes().forEach(GroupRoute::requireApplying);
         List<Bytes> kept = wanted.stream().map(Bytes::copy).toList();
@@ -260,7 +266,7 @@ public final class Subscriptions implements Session.PubSub {
     public CompletableFuture<List<Bytes>> activeNames(Kind kind, @Nullable Bytes pattern) {
         Glob wanted = pattern == null ? null : Glob.of(pattern.copy());
         int database = clientState.databaseId();
-        boolean hidesKeys = isPublic() && kind != Kind.PATTERN;
+        boolean hidesKeys = hidesKeyNames() && kind != Kind.PATTERN;
         CompletableFuture<NavigableSet<Bytes>> local = pubSub.query().visitAll(database, () -> {
             NavigableSet<Bytes> active = new TreeSet<>(registry.names(database, kind));
             active.removeIf(name -> wanted != null && !wanted.matches(name));

@@ -148,6 +148,14 @@ public final class Login implements Session.Authentication, Multi.Guard {
             consistency.useDefault(now.levelFor(frontend));
         }
         tracking.authenticated(line -> check(context.commands().require(line), line));
+        if (expectsHiddenKeyNames()) {
+            isRevoked = true;
+            disconnect.run();
+        }
+    }
+
+    private boolean expectsHiddenKeyNames() {
+        return clientState.hidesKeyNames() && (subscriptions.showKeyNames() || tracking.showsKeyNames());
     }
 
     // A REST connection is admitted again for each request, usually with the same object.
@@ -204,6 +212,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
         if (now.isEmpty()
                 || !acceptsOrigin(now.get(), "open connection")
                 || !subscriptions.areAllowed(now.get().permissions())
+                || expectsHiddenKeyNames()
                 || (streamCommand != null && !mayStream(now.get(), streamCommand))) {
             isRevoked = true;
             disconnect.run();

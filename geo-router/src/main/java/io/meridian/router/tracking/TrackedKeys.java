@@ -108,9 +108,9 @@ public final class TrackedKeys implements Session.Tracking {
             return;
         }
         if (wanted.mode() == Mode.BROADCAST) {
-            if (clientState.isPublic()) {
+            if (clientState.hidesKeyNames()) {
                 throw new CommandException(
-                        "NOPERM the read-only token may not use BCAST, which shows the names of keys");
+                        "NOPERM the read-only token may not use BCAST, which shows the names of keys: grant it SCAN");
             }
             routing.newest().routes().forEach(GroupRoute::requireApplying);
         }
@@ -433,6 +433,11 @@ public final class TrackedKeys implements Session.Tracking {
             }
             send(Reply.NIL);
         }
+    }
+
+    /** Whether the client is told of keys that it has not read. */
+    public boolean showsKeyNames() {
+        return options.mode() == Mode.BROADCAST;
     }
 
     /** Ends tracking, because the connection has closed or the client has turned it off. */

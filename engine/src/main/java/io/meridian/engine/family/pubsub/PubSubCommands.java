@@ -153,7 +153,7 @@ public final class PubSubCommands {
         @Override
         public Reply inScript(KeyspaceView keys, Permissions caller) {
             Reply reply = inScript(keys);
-            boolean hidesKeys = keys.featureLevel() >= FeatureLevels.LEVEL_4 && caller.arePublicIn(keys.database());
+            boolean hidesKeys = keys.featureLevel() >= FeatureLevels.LEVEL_4 && caller.hideKeyNamesIn(keys.database());
             return hidesKeys && reply instanceof Reply.Array names
                     ? new Reply.Array(names.items().stream()
                             .filter(name -> !namesKey(((Reply.Bulk) name).bytes()))
