@@ -2,6 +2,7 @@
 package io.meridian.store.memory;
 
 import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.engine.memory.EntryBudget;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -104,12 +105,19 @@ public final class MemoryBudget {
 
     /** Whether {@link #freeBytes} alone suffices, because no database has its own limit, evicts, or nears its share. */
     public boolean hasSingleLimit() {
-        // An entry may take half of the free memory, hence the factor of two.
-        return areRulesCommon && !overrides.isAnyRestrictive() && !isSharedAndHasLessThan(FAIR_SHARE_FACTOR / 2);
+        // An entry may take half of the free memory and an overdraft, hence the factor of two.
+        return areRulesCommon
+                && !overrides.isAnyRestrictive()
+                && !isSharedAndHasLessThan(2 * (keptRoomBytes() + EntryBudget.OVERDRAFT_BYTES));
     }
 
-    private boolean isSharedAndHasLessThan(int limitDivisor) {
-        return overrides.isShared() && freeBytes() < Math.min(rules.bytesMax(), BYTES_MAX) / limitDivisor;
+    /** No database has reached its share while this much is free. */
+    private long keptRoomBytes() {
+        return Math.min(rules.bytesMax(), BYTES_MAX) / FAIR_SHARE_FACTOR;
+    }
+
+    private boolean isSharedAndHasLessThan(long bytes) {
+        return overrides.isShared() && freeBytes() < bytes;
     }
 
     /** How much a database can grow until it holds the factor times the free memory; negative if it holds more. */
@@ -185,9 +193,13 @@ public final class MemoryBudget {
      * bound by this, because they have not caused the shortage.
      */
     public long bytesUntilFarOverShare(long databaseBytes, long leftOnNode) {
+        return growthUnlessSmall(2 * FAIR_SHARE_FACTOR, databaseBytes, leftOnNode);
+    }
+
+    private long growthUnlessSmall(int factor, long databaseBytes, long leftOnNode) {
         long small = Math.min(rules.bytesMax(), BYTES_MAX) / SMALL_DIVISOR;
         return overrides.isShared()
-                ? Math.max(small - databaseBytes, growthUntil(2 * FAIR_SHARE_FACTOR, databaseBytes, leftOnNode))
+                ? Math.max(small - databaseBytes, growthUntil(factor, databaseBytes, leftOnNode))
                 : Long.MAX_VALUE;
     }
 
@@ -211,7 +223,8 @@ public final class MemoryBudget {
 
     /** The same for a database of this size. Past its own limit or its share, it must leave memory to others. */
     public boolean hasReserve(int database, long databaseBytes, long leftOnNode) {
-        if (bytesUntilFarOverShare(databaseBytes, leftOnNode) < 0) {
+        // The reserve is half of what an overdrawn database has left of the kept room.
+        if (growthUnlessSmall(4 * FAIR_SHARE_FACTOR, databaseBytes, leftOnNode) < 0) {
             return false;
         }
         long limit = rules.bytesMaxOf(database);
@@ -250,7 +263,7 @@ public final class MemoryBudget {
      * @param usedByEach the bytes of each non-empty database, by id; called only when needed
      */
     public void rebalance(Supplier<Map<Integer, Long>> usedByEach) {
-        boolean isNearlyFull = isSharedAndHasLessThan(FAIR_SHARE_FACTOR);
+        boolean isNearlyFull = isSharedAndHasLessThan(keptRoomBytes());
         Map<Integer, Long> sizes = isNearlyFull ? usedByEach.get() : Map.of();
         long free = isNearlyFull ? freeBytes() : 0;
         // A large write is refused somewhat before the share is reached.

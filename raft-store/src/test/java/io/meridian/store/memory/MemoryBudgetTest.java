@@ -38,7 +38,9 @@ class MemoryBudgetTest {
     void theLargestDatabaseOfASharedNodeIsRefusedFirst() {
         room.rules().overrides().share(true);
         used = 100;
-        assertThat(room.hasSingleLimit()).isTrue();
+        assertThat(room.hasSingleLimit())
+                .as("one overdraft could fill the node")
+                .isFalse();
         assertThat(room.freeBytesFor(1, 0, 900)).isEqualTo(800);
 
         used = 900;
@@ -50,8 +52,11 @@ class MemoryBudgetTest {
         assertThat(room.fairShares().largest()).containsExactly(new FairShares.Holder(1, 800));
         assertThat(room.bytesUntilOverdrawn(1, 800, 50)).isZero();
         assertThat(room.bytesUntilOverdrawn(1, 801, 49)).isNegative();
-        assertThat(room.hasReserve(1, 800, 50)).isTrue();
-        assertThat(room.hasReserve(1, 801, 49)).isFalse();
+        assertThat(room.hasReserve(1, 801, 49))
+                .as("workers can still drain a queue")
+                .isTrue();
+        assertThat(room.hasReserve(1, 800, 25)).isTrue();
+        assertThat(room.hasReserve(1, 801, 24)).isFalse();
         assertThat(room.hasReserve(2, 100, 1)).as("the second to fill the node").isFalse();
         assertThat(room.bytesUntilOverdrawn(3, 10, 0)).isPositive();
 
