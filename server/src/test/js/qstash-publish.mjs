@@ -2,7 +2,7 @@
 // Publishes with @upstash/qstash, and checks what arrives. The receiver verifies every signature with the SDK.
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { Client, Receiver } from "@upstash/qstash";
+import { anthropic, Client, custom, Receiver, resend } from "@upstash/qstash";
 import { api, check, run, setting, startReceiver, until } from "./qstash-support.mjs";
 
 const client = new Client({ retry: false });
@@ -229,6 +229,23 @@ check("options are read back, and redacted fields only arrive", async () => {
   );
   const delivery = await first("/secret");
   assert.deepEqual([delivery.body, delivery.headers["x-key"]], ["secret body", "secret key"]);
+});
+
+check("requests for e-mail and LLM providers are plain messages", async () => {
+  const baseUrl = receiver.url("/provider");
+  const local = (provider) => Object.assign(provider, { baseUrl });
+  const requestOf = (name, provider) => {
+    assert.ok(provider.getUrl().startsWith(baseUrl));
+    return { api: { name, provider }, body: { n: 1 }, callback: receiver.url("/answers") };
+  };
+  await client.publishJSON(requestOf("email", local(resend({ token: "mail", batch: true }))));
+  await client.queue({ queueName: "llm" }).enqueueJSON(requestOf("llm", local(anthropic({ token: "ask" }))));
+  await client.batchJSON([requestOf("llm", custom({ token: "chat", baseUrl }))]);
+
+  assert.equal((await first("/provider/emails/batch")).headers.authorization, "Bearer mail");
+  assert.equal((await first("/provider/v1/messages")).headers["x-api-key"], "ask");
+  assert.equal((await first("/provider/v1/chat/completions")).headers.authorization, "Bearer chat");
+  await receiver.waitFor("/answers", 3);
 });
 
 check("after a rotation the former next key signs", async () => {

@@ -266,7 +266,14 @@ class DocumentedApiIT {
         forEachFilter(RUN_FILTERS + "\nworkflowRunIds $run wfr_other", """
                 POST trigger/$bad | $later & $failing & $flow -> /workflowRunId>run ; /workflowCreatedAt>created
                 DELETE workflows/runs?$miss -> /cancelled=0
-                DELETE workflows/runs?$hit -> /cancelled=1""");
+                DELETE workflows/runs?$hit -> /cancelled=1 ; !/actionId""");
+        table.run("""
+                POST trigger/$ok | $later
+                DELETE workflows/runs?host=127.0.0.1&path=/ok&async=true -> /cancelled=1 ; /actionId>action
+                GET workflows/bulkActions/$action -> /kind=cancel ; /state=FINISHED ; /total=1 ; /processed=1
+                GET workflows/bulkActions/other -> 404
+                GET workflows/bulkActions?state=FINISHED&count=5 -> /bulkActions ; !/cursor
+                DELETE workflows/runs?workflowRunIds=other&async=true -> /cancelled=0 ; !/actionId""");
     }
 
     private void failRun(String callback) {

@@ -36,7 +36,7 @@ final class PublishIT {
 
     @Test
     void theSdkPublishes() {
-        queue.runChecks("qstash-publish.mjs", 15);
+        queue.runChecks("qstash-publish.mjs", 17);
     }
 
     @Test

@@ -24,6 +24,11 @@ class WorkflowIT {
     }
 
     @Test
+    void sdkOptionsWorkAsItsGuidesDescribe() throws Exception {
+        queue.runChecks("qstash-workflow-options.mjs", 13);
+    }
+
+    @Test
     void failedRunsKeepLateResultsAndReportLongErrors() throws Exception {
         queue.runChecks("qstash-workflow-failures.mjs", 7);
     }

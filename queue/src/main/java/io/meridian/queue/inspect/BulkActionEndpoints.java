@@ -20,13 +20,15 @@ import java.util.regex.Pattern;
 public final class BulkActionEndpoints {
     public static final List<QueueEndpoint> ALL = List.of(
             QueueEndpoint.get("/v2/bulkActions", BulkActionEndpoints::list),
-            QueueEndpoint.get("/v2/bulkActions/{id}", BulkActionEndpoints::get));
+            QueueEndpoint.get("/v2/bulkActions/{id}", BulkActionEndpoints::get),
+            QueueEndpoint.get("/v2/workflows/bulkActions", BulkActionEndpoints::list),
+            QueueEndpoint.get("/v2/workflows/bulkActions/{id}", BulkActionEndpoints::get));
 
     private static final Pattern ID = Pattern.compile("bulk_([0-9]{1,18})_([0-9]{1,18})_([0-9]{1,18})");
 
     private BulkActionEndpoints() {}
 
-    static String idOf(long createdMillis, long completedMillis, long canceled) {
+    public static String idOf(long createdMillis, long completedMillis, long canceled) {
         return "bulk_" + createdMillis + "_" + completedMillis + "_" + canceled;
     }
 

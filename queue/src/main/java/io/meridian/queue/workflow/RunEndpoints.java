@@ -21,6 +21,7 @@ import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.common.Sha256;
+import io.meridian.queue.inspect.BulkActionEndpoints;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.PublishRequest;
 import io.meridian.queue.paging.Bulk;
@@ -140,11 +141,13 @@ final class RunEndpoints {
     }
 
     private static Response cancel(QueueCall call) {
-        Parameters parameters = RunSearch.parametersOf(call, "workflowRunIds", "workflowUrlExactMatch");
+        Parameters parameters = RunSearch.parametersOf(call, "workflowRunIds", "workflowUrlExactMatch", "async");
         RunSearch search = new RunSearch(parameters, Listing.RUNS);
         Page.Source<RunView> matches = search.liveMatches(!parameters.flag("workflowUrlExactMatch"));
         long limit = parameters.limit();
         Optional<List<String>> ids = parameters.ids("workflowRunIds");
+        boolean wantsAction = parameters.flag("async") && ids.isEmpty();
+        long startMillis = call.nowMillis();
         Bulk canceled = new Bulk(call, "runs were canceled");
         if (ids.isPresent()) {
             canceled.inSteps(
@@ -159,7 +162,11 @@ final class RunEndpoints {
                             WorkflowLimits.CHANGES_MAX,
                             part -> new RunOperations.CancelRuns(List.of(), part)));
         }
-        return Json.ok(Json.object().put("cancelled", canceled.done()));
+        ObjectNode json = Json.object().put("cancelled", canceled.done());
+        if (wantsAction) {
+            json.put("actionId", BulkActionEndpoints.idOf(startMillis, call.nowMillis(), canceled.done()));
+        }
+        return Json.ok(json);
     }
 
     /**

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.queue.inspect.MessageOperations.ReadMessage;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.Durations;
 import io.meridian.engine.queue.model.ForwardedHeaders;
@@ -13,6 +14,7 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.workflow.WorkflowAction;
 import io.meridian.engine.queue.workflow.model.OptionChanges;
@@ -38,6 +40,9 @@ public final class WorkflowActions {
 
     /** An SDK with this feature sends a run's options only with its start. */
     private static final String RUN_KEEPS_OPTIONS = "WF_TriggerOnConfig";
+
+    /** An SDK adds this feature to a message whose options are meant for one step. */
+    private static final String STEP_HAS_OPTIONS = "WF_StepConfig";
 
     private static final String STEP_HEADER = "Upstash-Workflow-Step";
 
@@ -99,7 +104,8 @@ public final class WorkflowActions {
                         .isPresent();
         MessageSpec spec = publication
                 .spec()
-                .withTarget(given.withHeaders(Header.without(given.headers(), WorkflowHeaders.UNKNOWN_SDK)));
+                .withTarget(given.withHeaders(Header.without(given.headers(), WorkflowHeaders.UNKNOWN_SDK)))
+                .withRedacted(publication.spec().redacted().plus(redactedOfSource(call, options)));
         publication = publication.withSpec(spec);
         if (reportsToItself && spec.failureCallback().isEmpty()) {
             publication = publication.withSpec(
@@ -112,6 +118,17 @@ public final class WorkflowActions {
         boolean fetchesLazily = hasFeature(options, "LazyFetch")
                 && options.find(WorkflowHeaders.PROTOCOL).isPresent();
         return new Start(runId, publication, fetchesLazily, handshake);
+    }
+
+    /**
+     * A plain message to a workflow makes the SDK start a run with the message's body and headers, its id among them.
+     * The run must hide what the message hides.
+     */
+    private static Redacted redactedOfSource(QueueCall call, MessageOptions options) {
+        return options.find("Upstash-Forward-Upstash-Message-Id")
+                .flatMap(id -> call.run(new ReadMessage(id, 0)))
+                .map(source -> source.stored().spec().redacted())
+                .orElse(Redacted.NONE);
     }
 
     private static void requireRunId(String id) {
@@ -131,8 +148,13 @@ public final class WorkflowActions {
     /** The destination is ignored: entries go to the URL that the run was started with. */
     private static Submission entryOf(QueueCall call, String runId, PublishRequest request) {
         ObjectNode json = Json.parseObject(request.body().toArray());
-        Step step = stepOf(json);
         boolean isPlan = Json.integer(json, "stepId").orElse(0) == 0;
+        // A result is kept, because its step has run. The SDK then asks for the next step's options separately.
+        if (isPlan && hasFeature(request.options(), STEP_HAS_OPTIONS)) {
+            throw QueueError.INVALID.because(
+                    "options for a single step are not supported; set them on the run, or on an invoked workflow");
+        }
+        Step step = stepOf(json);
         String webhook = !isPlan && step.type().equals("CreateWebhook") ? webhookOf(json) : "";
         return new Submission(
                 runId,
