@@ -81,8 +81,6 @@ public final class DatabaseMoves implements AdminWorkload {
     @Override
     public List<Fault> faults(List<Fault> standard) {
         List<Fault> all = new ArrayList<>(standard);
-        // A move needs a leader in every group, and has a deadline that an outage and its elections can use up.
-        all.removeIf(Fault::isOutage);
         for (MoveFault.Victim aim : MoveFault.Victim.values()) {
             Stream.of(MoveFault.Action.values()).forEach(means -> all.add(new MoveFault(this, aim, means)));
         }
