@@ -131,8 +131,8 @@ function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNod
       {database.memory_share_bytes !== undefined && (
         <Notice tone="warning">
           A node of this database is nearly full, and leaves it {formatBytes(database.memory_share_bytes)}, whatever its
-          own limit. Writes beyond that fail with OOM. Delete data, turn on eviction, or ask the operator for more
-          memory.
+          own limit. Beyond that it evicts keys or, without eviction, refuses writes. Delete data, or ask the operator
+          for more memory.
         </Notice>
       )}
       <ViewBoundary key={view.tab}>

@@ -22,7 +22,7 @@ const LIVE_MILLIS_MAX = 3 * POLL_MILLIS;
 
 function describe(group: Group): string {
   const leader = group.leader === undefined ? "No leader" : `Led by ${group.leader}`;
-  return `${leader} · ${group.healthy_voters} of ${voterCount(group)} voters healthy`;
+  return `${leader} · ${group.healthy_voters} of ${voterCount(group)} voters up`;
 }
 
 function GroupCard({ history, group, hasFailed }: { history: History; group: Group; hasFailed: boolean }): ReactNode {

@@ -58,7 +58,7 @@ final class FullNodeIT {
             }
             run(small, "'TOPIC.ADD','clicks','value'").ok();
             publish(small).ok();
-            publish(big).fails(429, "queue is empty: other data fills its limit, or its share of a full node");
+            publish(big).fails(429, "its limit and its share of a full node");
             assertThat(run(big, "'TOPIC.ADD','clicks','value'").body()).contains("OOM");
 
             Await.until(

@@ -104,13 +104,10 @@ final class SessionCall implements QueueCall {
         }
         try {
             ReadOverview.Overview overview = run(new ReadOverview());
-            if (overview.memoryBytes() == 0) {
-                return " The database's queue is empty: other data fills its limit, or its share of a full node."
-                        + " See INFO memory";
-            }
             return " The database's queue holds " + overview.memoryBytes() + " bytes, with "
                     + overview.totals().unfinished() + " unfinished messages and "
-                    + overview.totals().allDeadLetters() + " dead letters";
+                    + overview.totals().allDeadLetters()
+                    + " dead letters. INFO memory shows the database's size, its limit and its share of a full node";
         } catch (CommandException _) {
             return "";
         }

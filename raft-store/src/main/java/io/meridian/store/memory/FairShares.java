@@ -10,7 +10,7 @@ import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells which databases are at their fair share of a nearly full node, and cannot evict. One thread updates it. */
+/** The databases that have reached their fair share of a nearly full node. One thread updates it. */
 public final class FairShares {
     private static final Logger LOG = LoggerFactory.getLogger(FairShares.class);
 
@@ -25,7 +25,7 @@ public final class FairShares {
 
     FairShares() {}
 
-    /** The largest of those databases, largest first. */
+    /** The largest of those databases that cannot evict, largest first. */
     public List<Holder> largest() {
         return largest;
     }
@@ -45,8 +45,7 @@ public final class FairShares {
      */
     void update(Map<Integer, Long> sizes, MemoryRules rules, long reachedBytes, LongUnaryOperator shareBySize) {
         List<Holder> holders = sizes.entrySet().stream()
-                .filter(one -> one.getValue() >= reachedBytes
-                        && !rules.policyOf(one.getKey()).evicts())
+                .filter(one -> one.getValue() >= reachedBytes)
                 .map(one -> new Holder(one.getKey(), one.getValue()))
                 .sorted(Comparator.comparingLong(Holder::bytes).reversed())
                 .toList();
@@ -60,7 +59,10 @@ public final class FairShares {
         }
         shares = binding;
         List<Holder> before = largest;
-        largest = holders.stream().limit(DATABASES_MAX).toList();
+        largest = holders.stream()
+                .filter(holder -> !rules.policyOf(holder.database).evicts())
+                .limit(DATABASES_MAX)
+                .toList();
         for (Holder holder : largest) {
             if (before.stream().noneMatch(known -> known.database == holder.database)) {
                 LOG.warn(

@@ -60,6 +60,11 @@ class MemoryBudgetTest {
         assertThat(room.hasReserve(2, 100, 1)).as("the second to fill the node").isFalse();
         assertThat(room.bytesUntilOverdrawn(3, 10, 0)).isPositive();
 
+        room.rules(new MemoryRules(1_000, EvictionPolicy.ALLKEYS_LRU, Map.of()));
+        room.rebalance(() -> Map.of(1, 800L, 2, 100L));
+        assertThat(room.fairShares().largest()).as("it evicts instead").isEmpty();
+        assertThat(room.fairShares().shareOf(1)).contains(800L);
+
         used = 100;
         room.rebalance(() -> Map.of(2, 100L));
         assertThat(room.fairShares().largest()).isEmpty();

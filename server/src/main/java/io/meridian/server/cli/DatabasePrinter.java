@@ -69,6 +69,9 @@ final class DatabasePrinter {
         line(out, "eviction", text(database, "eviction_policy"));
         line(out, "consistency", text(consistency, "resp") + " over RESP, " + text(consistency, "rest") + " over REST");
         line(out, "allowed IPs", list(database, "allowed_ip_ranges", "all"));
+        if (database.has("read_only_topics")) {
+            line(out, "public topics", text(database, "read_only_topics"));
+        }
     }
 
     /** Prints only assignments and comments to {@code out}, so that it can be redirected into a file or evaluated. */

@@ -151,8 +151,8 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
                 .shareOf(database.id())
                 .map(share -> "This database uses " + readable(database.memoryBytes())
                         + ". Its node is nearly full, and leaves it " + readable(share)
-                        + ", whatever its own limit. Commands that need more are refused: remove data, turn on "
-                        + "eviction, or ask the operator for more memory.");
+                        + ", whatever its own limit. Beyond that it evicts keys or, without eviction, refuses writes."
+                        + " Remove data, or ask the operator for more memory.");
     }
 
     static String advice(MemoryRules rules, int database, long usedByAll, long usedByIt) {
