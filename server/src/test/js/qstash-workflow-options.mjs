@@ -195,6 +195,8 @@ check("a schedule starts runs, and a redacted message starts a redacted run", as
   assert.equal(log.workflowState, "RUN_SUCCESS");
   for (const path of [`/v2/workflows/logs?workflowUrl=${redacted}`, `/v2/events?url=${redacted}`]) {
     assert.doesNotMatch((await api("GET", path)).text, new RegExp(`hush|${btoa(body)}`), path);
+    // The signature contains a hash of the body.
+    assert.doesNotMatch((await api("GET", path)).text, /upstash-signature/i, path);
   }
 });
 
@@ -212,23 +214,15 @@ check("a handler parses its own payload, and a middleware sees each event once",
   assert.deepEqual(events, names);
 });
 
-check("a canceled run is replaced at once by one with the same id", async () => {
-  const url = host(async (context) => {
-    await context.waitForEvent("wait", `rebuild-${context.requestPayload}`);
-    return context.requestPayload;
-  });
-  for (const body of ["old", "new"]) {
-    assert.deepEqual(await client.cancel("wfr_rebuild"), { cancelled: body === "old" ? 0 : 1 });
-    await start(url, { workflowRunId: "rebuild", body });
-    assert.equal((await logOf("wfr_rebuild")).workflowState, "RUN_STARTED");
-    await waiterOf(`rebuild-${body}`);
-  }
-  await client.notify({ eventId: "rebuild-new" });
-  assert.equal(resultOf(await ended("wfr_rebuild")), "new");
+check("a canceled run keeps its id for the deduplication window", async () => {
+  const url = host((context) => context.waitForEvent("wait", `rebuild-${context.requestPayload}`));
+  await start(url, { workflowRunId: "rebuild", body: "old" });
+  await waiterOf("rebuild-old");
+  assert.deepEqual(await client.cancel("wfr_rebuild"), { cancelled: 1 });
 
-  // The id of a run that has finished stays taken.
   await start(url, { workflowRunId: "rebuild", body: "new" });
-  assert.equal((await client.logs({ filter: { workflowUrl: url } })).runs.length, 2);
+
+  assert.equal((await logOf("wfr_rebuild")).workflowState, "RUN_CANCELED");
 });
 
 check("options for a single step are refused, not ignored", async () => {

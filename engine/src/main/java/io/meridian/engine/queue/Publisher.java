@@ -127,14 +127,6 @@ public final class Publisher {
                         expiryOf(first));
     }
 
-    /** Ends the window of a publication to a URL now, so that its id can be used again. */
-    public void endWindow(Publication.Deduplication given) {
-        String id = keyOf(given, "");
-        queue.tables()
-                .find(QueueTables.DEDUPLICATION, Key.of(id))
-                .ifPresent(entry -> beginWindow(id, Optional.of(entry), entry.messageId, 0));
-    }
-
     /** Restarts a deduplication window that began while the clock was ahead. */
     void correctWindow(String id) {
         DeduplicationEntry entry = queue.tables().get(QueueTables.DEDUPLICATION, Key.of(id));

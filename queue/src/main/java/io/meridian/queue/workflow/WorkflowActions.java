@@ -102,9 +102,11 @@ public final class WorkflowActions {
                 || Header.find(given.headers(), WorkflowHeaders.UNKNOWN_SDK)
                         .filter("true"::equalsIgnoreCase)
                         .isPresent();
+        // The SDK forwards the signature of a message that starts a run. Its hash would reveal a redacted body.
+        List<Header> headers = Header.without(given.headers(), "Upstash-Signature");
         MessageSpec spec = publication
                 .spec()
-                .withTarget(given.withHeaders(Header.without(given.headers(), WorkflowHeaders.UNKNOWN_SDK)))
+                .withTarget(given.withHeaders(Header.without(headers, WorkflowHeaders.UNKNOWN_SDK)))
                 .withRedacted(publication.spec().redacted().plus(redactedOfSource(call, options)));
         publication = publication.withSpec(spec);
         if (reportsToItself && spec.failureCallback().isEmpty()) {

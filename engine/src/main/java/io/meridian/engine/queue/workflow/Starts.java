@@ -15,7 +15,6 @@ import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.Receipt;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.model.WorkflowLink;
-import io.meridian.engine.queue.workflow.model.Ending;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.OptionChanges;
 import io.meridian.engine.queue.workflow.model.Run;
@@ -52,21 +51,7 @@ final class Starts {
             return new Receipt(live.get().firstMessageId(), live.get().url(), true);
         }
         queue.requireMemory();
-        if (queue.isAtLevel4() && wasCanceled(start.runId())) {
-            start.publication()
-                    .deduplication()
-                    .filter(given -> given.kind() == Publication.Deduplication.Kind.RUN_ID)
-                    .ifPresent(queue.publisher()::endWindow);
-        }
         return create(start, Optional.empty());
-    }
-
-    /** A client replaces a run by canceling it and starting one with the same id, which is therefore no duplicate. */
-    private boolean wasCanceled(String id) {
-        return runs.latest(id)
-                .flatMap(run -> tables.find(WorkflowTables.ENDINGS, Key.of(run.number())))
-                .filter(ending -> ending.outcome() == Ending.Outcome.CANCELED)
-                .isPresent();
     }
 
     /** Replaces a provisional run's payload and its type by the SDK's, and delivers it again. */

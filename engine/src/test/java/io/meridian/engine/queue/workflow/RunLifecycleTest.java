@@ -6,7 +6,6 @@ import static io.meridian.engine.queue.workflow.TestRuns.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
@@ -21,12 +20,9 @@ import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
-import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.Receipt;
 import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.Target;
-import io.meridian.engine.queue.workflow.model.Start;
-import io.meridian.engine.testing.RedisCli;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -151,26 +147,6 @@ class RunLifecycleTest {
         runs.succeed(old);
         queue.redis.pass(1_000);
         assertThat(listOf(runs.next())).containsExactly("third");
-    }
-
-    @Test
-    void cancelFreesTheRunIdFromLevel4() {
-        Publication publication = Publication.of(options("payload"))
-                .withDefault(new Publication.Deduplication(Publication.Deduplication.Kind.RUN_ID, "a", 600_000));
-        WorkflowAction start = WorkflowAction.of(new Start("a", publication, true, Start.Handshake.NONE));
-        TestRuns old = new TestRuns(new TestQueue(RedisCli.atLevel(FeatureLevels.LEVEL_3)));
-        for (TestRuns each : List.of(old, runs)) {
-            each.apply(start);
-            each.cancel("a");
-        }
-
-        assertThat(old.apply(start).isDuplicate()).isTrue();
-        assertThat(runs.apply(start).isDuplicate()).isFalse();
-        Delivery delivery = runs.next();
-        assertThat(runs.finish("a", "done")).isTrue();
-        runs.succeed(delivery);
-        assertThat(runs.apply(start).isDuplicate()).isTrue();
-        runs.assertExpiresCompletely();
     }
 
     @Test
