@@ -11,8 +11,11 @@ import { fileURLToPath } from "node:url";
 const LAUNCHER = fileURLToPath(new URL("../../server/target/meridian/bin/meridian", import.meta.url));
 const FOLDER = fileURLToPath(new URL("../target/demo", import.meta.url));
 const OPTIONS = ["--regions=us-east,eu-west", "--wan=none", "--resp-port=0", "--rest-port=0"];
-/** The long tests need the heap. The C2 compiler would only take processor time from the browser. */
-const JAVA_OPTIONS = "-Xmx6g -XX:TieredStopAtLevel=1";
+/**
+ * The long tests need the heap, and the C2 compiler: without it, deriving the SCRAM keys of 10,000 databases takes five
+ * times as long. In the short suite, C2 would only take processor time from the browser.
+ */
+const JAVA_OPTIONS = process.argv.includes("--grep-invert") ? "-Xmx6g -XX:TieredStopAtLevel=1" : "-Xmx6g";
 const TIMEOUT_MILLIS = 180_000;
 const STOP_MILLIS = 60_000;
 
