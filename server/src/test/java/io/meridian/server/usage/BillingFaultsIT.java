@@ -167,6 +167,8 @@ final class BillingFaultsIT {
             setClocks(cluster, month.atDay(1));
             Database database =
                     cluster.node("us-1").router().catalog().find("default").orElseThrow();
+            // Closes the interval from before the jump, which is too old to be shown.
+            var _ = usage(cluster, "us-1").statistics().of(database, Period.WEEK);
             try (Client us = cluster.client("us-1");
                     Client eu = Client.open("eu", cluster.resp("eu-1"), 3, "default", LocalCluster.token("us"))) {
                 us.run("SETRANGE us:k 10000 x");
