@@ -14,6 +14,7 @@ import io.meridian.control.usage.Period;
 import io.meridian.control.usage.Statement.Line;
 import io.meridian.control.usage.Statement.Subject;
 import io.meridian.metadata.Database;
+import io.meridian.router.quota.Metering;
 import io.meridian.server.node.Serving;
 import io.meridian.server.node.StartException;
 import io.meridian.server.node.UsageParts;
@@ -174,7 +175,14 @@ final class BillingFaultsIT {
                 us.run("SETRANGE us:k 10000 x");
                 eu.run("EVAL 'return redis.call(\"SETRANGE\", KEYS[1], 90000, \"x\")' 1 eu:k");
             }
-            cluster.plan().nodes().forEach(node -> cluster.node(node).router().reportUsage());
+            // The kill below would lose what a node has not reported.
+            for (String node : cluster.plan().nodes()) {
+                Metering metering = cluster.node(node).router().metering();
+                Await.until("the report of " + node, () -> {
+                    metering.reportAll();
+                    return metering.total(database.id()).writes() == 1 && !metering.isPending(database.id());
+                });
+            }
             long bytes = usage(cluster, "us-1").reader().read(database, month).bytes();
 
             setClocks(cluster, month.atDay(3));
