@@ -42,6 +42,9 @@ class RunningPodsIT {
     /** The prefix of the metrics that exist only when backups are configured. */
     private static final String BACKUPS = "meridian_backup_";
 
+    /** Has series only while a database is at its share; FullNodeIT checks its name. */
+    private static final String SHARE_REACHED = "meridian_memory_share_reached_bytes";
+
     private static final Pattern KAFKA_CLIENTS = Pattern.compile("meridian_(kafka|database_topic|database_consumer)_");
 
     @TempDir
@@ -158,8 +161,7 @@ class RunningPodsIT {
                         .filter(name -> !name.startsWith("meridian_wan_"))
                         // These have series only once Kafka clients have come; TopicUsageIT checks their names.
                         .filter(name -> !KAFKA_CLIENTS.matcher(name).find())
-                        // This one has series only while a database is at its share; FullNodeIT checks its name.
-                        .filter(name -> !name.equals("meridian_memory_share_reached_bytes"))
+                        .filter(name -> !name.equals(SHARE_REACHED))
                         .filter(name -> !metrics.contains("# TYPE " + name + " ")))
                 .isEmpty();
     }
@@ -259,7 +261,7 @@ class RunningPodsIT {
                     .replaceAll("\\s(<|>|==)\\s", " $1 bool ")
                     .replace("unless", "and"));
         }
-        all.removeIf(expression -> expression.contains(BACKUPS));
+        all.removeIf(expression -> expression.contains(BACKUPS) || expression.contains(SHARE_REACHED));
         // These have series only once Kafka clients have come; TopicUsageIT checks their names.
         all.removeIf(expression -> KAFKA_CLIENTS.matcher(expression).find());
         assertThat(all).hasSizeGreaterThan(60);
