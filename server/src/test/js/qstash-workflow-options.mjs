@@ -195,7 +195,6 @@ check("a schedule starts runs, and a redacted message starts a redacted run", as
   assert.equal(log.workflowState, "RUN_SUCCESS");
   for (const path of [`/v2/workflows/logs?workflowUrl=${redacted}`, `/v2/events?url=${redacted}`]) {
     assert.doesNotMatch((await api("GET", path)).text, new RegExp(`hush|${btoa(body)}`), path);
-    // The signature contains a hash of the body.
     assert.doesNotMatch((await api("GET", path)).text, /upstash-signature/i, path);
   }
 });

@@ -102,7 +102,7 @@ public final class WorkflowActions {
                 || Header.find(given.headers(), WorkflowHeaders.UNKNOWN_SDK)
                         .filter("true"::equalsIgnoreCase)
                         .isPresent();
-        // The SDK forwards the signature of a message that starts a run. Its hash would reveal a redacted body.
+        // The SDK forwards the signature of a message that starts a run. Each delivery gets its own.
         List<Header> headers = Header.without(given.headers(), "Upstash-Signature");
         MessageSpec spec = publication
                 .spec()
