@@ -175,7 +175,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public Map<Integer, KeyOwnership> ownerships() {
-        return state.residences();
+        return state.ownerships();
     }
 
     /** This replica as the source of a move. */

@@ -42,7 +42,7 @@ final class MovedDatabases {
      * @param managed the ids of the managed databases that it has
      */
     record Summary(
-            Map<Integer, KeyOwnership> residences,
+            Map<Integer, KeyOwnership> ownerships,
             long millis,
             boolean isGoalInGap,
             long incarnation,
@@ -137,7 +137,7 @@ final class MovedDatabases {
         Summary summary = of(group);
         return summary.dropped().get(database.id())
                 || (DatabaseIds.isCreated(database.id())
-                        && !summary.residences().containsKey(database.id())
+                        && !summary.ownerships().containsKey(database.id())
                         && layout.fences().stream()
                                 .anyMatch(fence ->
                                         fence.group().equals(group) && fence.incarnation() != summary.incarnation()));
@@ -145,7 +145,7 @@ final class MovedDatabases {
 
     /** Refuses to roll back a move whose target may have opened and accepted writes that its archive lacks. */
     private void requireNoSwitchIntoGap(Subject database, String group) throws IOException {
-        KeyOwnership ownership = of(group).residences().get(database.id());
+        KeyOwnership ownership = of(group).ownerships().get(database.id());
         if (ownership == null || ownership.isContested()) {
             return;
         }
@@ -178,7 +178,7 @@ final class MovedDatabases {
 
     /** The layout that a restored group uses: a move that it has not completed is rolled back. */
     private Layout layoutIn(String group, Subject database) throws IOException {
-        KeyOwnership ownership = of(group).residences().get(database.id());
+        KeyOwnership ownership = of(group).ownerships().get(database.id());
         return ownership == null ? database.first() : ownership.layout();
     }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 public final class KeyCopies {
     private final Layout layout;
-    private final Map<String, KeyOwnership> residences;
+    private final Map<String, KeyOwnership> ownerships;
 
     /**
      * Keys that the layout assigns to a group that does not serve their newest copy.
@@ -38,14 +38,14 @@ public final class KeyCopies {
 
     /**
      * @param known replaced by a later layout if a group has one
-     * @param residences by group; the initial ownership for a group that has none. An omitted group counts as
+     * @param ownerships by group; the initial ownership for a group that has none. An omitted group counts as
      *     having no keys
      */
-    public KeyCopies(Layout known, Map<String, KeyOwnership> residences) {
-        this.layout = residences.values().stream()
+    public KeyCopies(Layout known, Map<String, KeyOwnership> ownerships) {
+        this.layout = ownerships.values().stream()
                 .map(KeyOwnership::layout)
                 .reduce(known, (one, other) -> other.generation() > one.generation() ? other : one);
-        this.residences = Map.copyOf(residences);
+        this.ownerships = Map.copyOf(ownerships);
     }
 
     /** The groups that may hold keys of a database: those in its layout, and all that held some before. */
@@ -69,7 +69,7 @@ public final class KeyCopies {
 
     private Optional<Gap> gapAt(Bytes prefix) {
         String owner = layout.groupOf(prefix);
-        Optional<KeyOwnership> newest = residences.values().stream()
+        Optional<KeyOwnership> newest = ownerships.values().stream()
                 .filter(one -> one.layout().groupOf(prefix).equals(one.group()))
                 .max(Comparator.<KeyOwnership>comparingLong(one -> one.layout().generation())
                         .thenComparing(one -> one.group().equals(owner))
@@ -92,7 +92,7 @@ public final class KeyCopies {
 
     private Stream<Layout> layouts() {
         return Stream.concat(
-                Stream.of(layout), residences.values().stream().flatMap(one -> Stream.of(one.layout(), one.next())));
+                Stream.of(layout), ownerships.values().stream().flatMap(one -> Stream.of(one.layout(), one.next())));
     }
 
     /**

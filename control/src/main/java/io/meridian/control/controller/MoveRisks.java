@@ -73,11 +73,11 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
     }
 
     private void add(Database database, Map<String, Optional<ReplicaReport>> survivors, List<String> lines) {
-        Map<String, KeyOwnership> residences = new TreeMap<>();
+        Map<String, KeyOwnership> ownerships = new TreeMap<>();
         Set<String> unknown = new TreeSet<>();
         survivors.forEach((group, survivor) -> survivor.ifPresentOrElse(
-                report -> residences.put(group, ownershipIn(report, database)), () -> unknown.add(group)));
-        KeyCopies copies = new KeyCopies(replicaReports.topology().layoutOf(database), residences);
+                report -> ownerships.put(group, ownershipIn(report, database)), () -> unknown.add(group)));
+        KeyCopies copies = new KeyCopies(replicaReports.topology().layoutOf(database), ownerships);
         Layout layout = copies.layout();
         if (layout.generation() == 0) {
             return;
@@ -90,7 +90,7 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
             }
         }
         Layout fallback = copies.fallback(owner -> owner);
-        residences.forEach((group, ownership) -> {
+        ownerships.forEach((group, ownership) -> {
             if (isLost(group)
                     && !recordsMoves()
                     && ownership.next().generation() < layout.generation()

@@ -34,7 +34,7 @@ final class CleanupQueue {
     record SettledDatabase(int id, String firstGroup, Layout effective, List<Layout> missed) {}
 
     /** This node's view of a group. */
-    record GroupStatus(String group, boolean isLeader, boolean isServing, Map<Integer, KeyOwnership> residences) {}
+    record GroupStatus(String group, boolean isLeader, boolean isServing, Map<Integer, KeyOwnership> ownerships) {}
 
     /** A cleanup task for the mover. */
     sealed interface Cleanup {}
@@ -106,7 +106,7 @@ final class CleanupQueue {
                     .max(Comparator.comparingLong(Layout::generation))
                     .map(Missed::new);
         }
-        if (effective.generation() == 0 && !own.residences().containsKey(database.id())) {
+        if (effective.generation() == 0 && !own.ownerships().containsKey(database.id())) {
             return Optional.empty();
         }
         if (LateFence.of(ownership).isPresent()) {
@@ -141,7 +141,7 @@ final class CleanupQueue {
     }
 
     private static KeyOwnership ownershipIn(GroupStatus group, SettledDatabase database) {
-        KeyOwnership known = group.residences().get(database.id());
+        KeyOwnership known = group.ownerships().get(database.id());
         return known == null ? KeyOwnership.initial(group.group(), Layout.first(database.firstGroup())) : known;
     }
 
@@ -149,9 +149,9 @@ final class CleanupQueue {
         if (!database.effective().has(own.group())) {
             return false;
         }
-        Map<String, KeyOwnership> residences = new LinkedHashMap<>();
-        groups.forEach(group -> residences.put(group.group(), ownershipIn(group, database)));
-        return new KeyCopies(database.effective(), residences)
+        Map<String, KeyOwnership> ownerships = new LinkedHashMap<>();
+        groups.forEach(group -> ownerships.put(group.group(), ownershipIn(group, database)));
+        return new KeyCopies(database.effective(), ownerships)
                 .gaps().stream().anyMatch(gap -> gap.owner().equals(own.group()));
     }
 
@@ -180,7 +180,7 @@ final class CleanupQueue {
     }
 
     private static boolean serves(GroupStatus group, SettledDatabase database) {
-        KeyOwnership ownership = group.residences().get(database.id());
+        KeyOwnership ownership = group.ownerships().get(database.id());
         return group.isServing()
                 && ownership != null
                 && !database.effective().assignsMoreTo(group.group(), ownership.next());

@@ -52,12 +52,12 @@ final class Fallback {
             Database database, Layout known, Set<String> others, InternalProposer proposer, MoveCoordinator moves)
             throws InterruptedException {
         Map<String, GroupSteps> groups = new TreeMap<>();
-        Map<String, KeyOwnership> residences = new TreeMap<>();
-        KeyCopies copies = new KeyCopies(known, residences);
+        Map<String, KeyOwnership> ownerships = new TreeMap<>();
+        KeyCopies copies = new KeyCopies(known, ownerships);
         Set<String> seen = new HashSet<>();
         while (true) {
             // An answer may name more groups: in a later layout, or as contenders.
-            Set<String> contenders = residences.values().stream()
+            Set<String> contenders = ownerships.values().stream()
                     .flatMap(ownership -> ownership.contenders().stream())
                     .collect(Collectors.toSet());
             Set<String> names = new TreeSet<>(others);
@@ -71,24 +71,24 @@ final class Fallback {
             for (String group : names) {
                 if (moves.exists(group)) {
                     GroupSteps steps = new GroupSteps(proposer, group, database.id());
-                    residences.put(group, steps.query(database.firstLayout()));
+                    ownerships.put(group, steps.query(database.firstLayout()));
                     groups.put(group, steps);
                 }
             }
-            if (residences.values().stream().anyMatch(one -> moves.isMissedMove(database.id(), one.layout()))) {
+            if (ownerships.values().stream().anyMatch(one -> moves.isMissedMove(database.id(), one.layout()))) {
                 throw MoveException.retryable(
                         "a move of database " + database.name() + " that a failover missed is not settled yet");
             }
-            copies = new KeyCopies(copies.layout(), residences);
+            copies = new KeyCopies(copies.layout(), ownerships);
         }
         return new Fallback(database, moves, groups, copies);
     }
 
     /** The key ownership that each group reported. */
-    Map<String, KeyOwnership> residences() {
-        Map<String, KeyOwnership> residences = new TreeMap<>();
-        groups.forEach((name, steps) -> residences.put(name, steps.ownership()));
-        return residences;
+    Map<String, KeyOwnership> ownerships() {
+        Map<String, KeyOwnership> ownerships = new TreeMap<>();
+        groups.forEach((name, steps) -> ownerships.put(name, steps.ownership()));
+        return ownerships;
     }
 
     /** One line for each set of keys that is not served. */

@@ -126,7 +126,7 @@ public final class Mover implements AutoCloseable {
             Database database = catalog.find(id).orElse(null);
             if (database != null && !moves.isMoving(id)) {
                 List<Layout> missed = groups.stream()
-                        .flatMap(group -> Stream.ofNullable(group.residences().get(id)))
+                        .flatMap(group -> Stream.ofNullable(group.ownerships().get(id)))
                         .map(KeyOwnership::layout)
                         .filter(layout -> moves.isMissedMove(id, layout))
                         .toList();

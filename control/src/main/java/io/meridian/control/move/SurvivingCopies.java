@@ -58,14 +58,14 @@ public final class SurvivingCopies {
         }
         String undecided =
                 "it is not known yet which lost writes of database " + database.name() + " a move has copied: ";
-        Map<String, KeyOwnership> residences;
+        Map<String, KeyOwnership> ownerships;
         try {
-            residences =
-                    Fallback.plan(database, known, targets, proposer, moves).residences();
+            ownerships =
+                    Fallback.plan(database, known, targets, proposer, moves).ownerships();
         } catch (MoveException unanswered) {
             throw new IOException(undecided + unanswered.reason(), unanswered);
         }
-        KeyCopies copies = new KeyCopies(known, residences);
+        KeyCopies copies = new KeyCopies(known, ownerships);
         if (!copies.gaps().isEmpty()) {
             throw new IOException(
                     undecided + "no group serves " + copies.gaps().getFirst().keys());
@@ -73,7 +73,7 @@ public final class SurvivingCopies {
         return decide(
                 lost,
                 copies.layout(),
-                residences,
+                ownerships,
                 fence -> moves.topology().lastKeptUpTo(fence).orElse(-1) < fence.index());
     }
 
@@ -82,10 +82,10 @@ public final class SurvivingCopies {
      * @param isLost whether a failover has lost a fence
      */
     static Found decide(
-            LostMoves lost, Layout layout, Map<String, KeyOwnership> residences, Predicate<Layout.Fence> isLost) {
+            LostMoves lost, Layout layout, Map<String, KeyOwnership> ownerships, Predicate<Layout.Fence> isLost) {
         Set<Bytes> prefixes = new TreeSet<>(lost.copied().indexByPrefix().keySet());
         prefixes.add(Bytes.EMPTY);
-        Stream.concat(Stream.of(layout), residences.values().stream().map(KeyOwnership::layout))
+        Stream.concat(Stream.of(layout), ownerships.values().stream().map(KeyOwnership::layout))
                 .forEach(one -> one.prefixes().forEach(prefix -> prefixes.add(prefix.start())));
         Map<Bytes, Long> indexes = new TreeMap<>();
         boolean lacksProof = false;
@@ -104,7 +104,7 @@ public final class SurvivingCopies {
                                 .anyMatch(fence -> lost.targets().contains(fence.group()));
             } else {
                 List<Layout.Fence> fences =
-                        Objects.requireNonNull(residences.get(owner)).layout().fences();
+                        Objects.requireNonNull(ownerships.get(owner)).layout().fences();
                 boolean isIncomplete = fenceOf(owner, fences).filter(isLost).isPresent();
                 indexes.put(prefix, isIncomplete ? 0 : Math.max(before, provenIndex(lost, owner, fences)));
                 lacksProof |= before == 0 && !isIncomplete && isReplaced(lost, fences);

@@ -65,8 +65,8 @@ final class KeyCopiesTest {
         assertThat(copies.fallback(owner -> owner)).isEqualTo(IN_B);
     }
 
-    private static KeyCopies copies(Layout known, KeyOwnership... residences) {
-        return new KeyCopies(known, Stream.of(residences).collect(Collectors.toMap(KeyOwnership::group, one -> one)));
+    private static KeyCopies copies(Layout known, KeyOwnership... ownerships) {
+        return new KeyCopies(known, Stream.of(ownerships).collect(Collectors.toMap(KeyOwnership::group, one -> one)));
     }
 
     private static KeyOwnership settled(String group, Layout layout) {

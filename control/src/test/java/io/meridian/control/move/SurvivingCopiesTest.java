@@ -82,11 +82,11 @@ final class SurvivingCopiesTest {
 
     private static SurvivingCopies.Found find(
             CopiedKeys before, boolean hasReceived, Layout layout, Fence... lostFences) {
-        Map<String, KeyOwnership> residences = new TreeMap<>();
+        Map<String, KeyOwnership> ownerships = new TreeMap<>();
         layout.groups()
-                .forEach(group -> residences.put(
+                .forEach(group -> ownerships.put(
                         group, new KeyOwnership(group, layout, layout, KeyOwnership.Stage.SETTLED, 1, 0)));
         LostMoves lost = new LostMoves("ap/0", 0, Set.of("eu/0"), hasReceived, before);
-        return SurvivingCopies.decide(lost, layout, residences, Set.of(lostFences)::contains);
+        return SurvivingCopies.decide(lost, layout, ownerships, Set.of(lostFences)::contains);
     }
 }

@@ -170,10 +170,10 @@ public final class FeedSender {
         }
 
         private synchronized void emit(Replica own, FeedUpdate.Builder feed) {
-            Map<Integer, KeyOwnership> residences = own.ownerships();
-            if (!residences.equals(sentOwnership)) {
-                sentOwnership = residences;
-                feed.setOwnerships(FeedWire.record(residences));
+            Map<Integer, KeyOwnership> ownerships = own.ownerships();
+            if (!ownerships.equals(sentOwnership)) {
+                sentOwnership = ownerships;
+                feed.setOwnerships(FeedWire.record(ownerships));
             }
             out.send(feed.setIncarnation(own.incarnation()).build());
         }

@@ -80,13 +80,13 @@ public final class MessageGate {
     /**
      * Delivers or holds the effects of one entry.
      *
-     * @param residences the group's key ownership after that entry
+     * @param ownerships the group's key ownership after that entry
      */
-    public void accept(String group, List<Effect> all, Map<Integer, KeyOwnership> residences) {
+    public void accept(String group, List<Effect> all, Map<Integer, KeyOwnership> ownerships) {
         List<Effect> effects = overtaken.isEmpty()
                 ? all
                 : all.stream().filter(effect -> !isOvertaken(group, effect)).toList();
-        if (residences.isEmpty() || effects.stream().noneMatch(Message.class::isInstance)) {
+        if (ownerships.isEmpty() || effects.stream().noneMatch(Message.class::isInstance)) {
             subscribers.accept(effects);
             return;
         }
@@ -94,7 +94,7 @@ public final class MessageGate {
         synchronized (this) {
             List<Effect> passing = new ArrayList<>(effects.size());
             for (Effect effect : effects) {
-                KeyOwnership ownership = effect instanceof Message ? residences.get(effect.database()) : null;
+                KeyOwnership ownership = effect instanceof Message ? ownerships.get(effect.database()) : null;
                 if (ownership == null || !holds((Message) effect, ownership, waits)) {
                     passing.add(effect);
                 }

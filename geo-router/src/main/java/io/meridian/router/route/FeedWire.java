@@ -81,13 +81,13 @@ public final class FeedWire {
         }
     }
 
-    public static Ownerships record(Map<Integer, KeyOwnership> residences) {
+    public static Ownerships record(Map<Integer, KeyOwnership> ownerships) {
         Ownerships.Builder record = Ownerships.newBuilder();
-        residences.forEach((database, ownership) -> record.putEncoded(database, wrapped(ownership.encoded())));
+        ownerships.forEach((database, ownership) -> record.putEncoded(database, wrapped(ownership.encoded())));
         return record.build();
     }
 
-    static Map<Integer, KeyOwnership> residences(Ownerships record) {
+    static Map<Integer, KeyOwnership> ownerships(Ownerships record) {
         return record.getEncodedMap().entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         Map.Entry::getKey, entry -> KeyOwnership.decoded(bytes(entry.getValue()))));

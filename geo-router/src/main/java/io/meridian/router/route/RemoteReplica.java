@@ -93,7 +93,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
             long requestedNanos,
             long index,
             long incarnation,
-            Map<Integer, KeyOwnership> residences) {}
+            Map<Integer, KeyOwnership> ownerships) {}
 
     /** These are not records, because two waits with the same action must stay distinct in a set. */
     private static final class Watcher {
@@ -192,8 +192,8 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
     public void receive(String node, FeedUpdate feed) {
         UpstreamStatus before = status;
         List<Effect> all = feed.getEffectsList().stream().map(FeedWire::effect).toList();
-        Map<Integer, KeyOwnership> residences =
-                feed.hasOwnerships() ? FeedWire.residences(feed.getOwnerships()) : before.residences();
+        Map<Integer, KeyOwnership> ownerships =
+                feed.hasOwnerships() ? FeedWire.ownerships(feed.getOwnerships()) : before.ownerships();
         if (before.incarnation() != 0 && before.incarnation() != feed.getIncarnation()) {
             resetIndexes();
         }
@@ -212,14 +212,14 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
                     feed.getView().getAskedNanos(),
                     feed.getIndex(),
                     feed.getIncarnation(),
-                    residences);
+                    ownerships);
             withNewUsers.forEach(database -> wake(new Name(database, AclUsers.NUMBER, Bytes.EMPTY)));
             onView(before);
             return;
         }
         if (feed.hasOwnerships()) {
             status = new UpstreamStatus(
-                    node, before.view(), before.requestedNanos(), before.index(), before.incarnation(), residences);
+                    node, before.view(), before.requestedNanos(), before.index(), before.incarnation(), ownerships);
         }
         if (!watchers.isEmpty()) {
             all.forEach(this::wakeFor);
@@ -334,7 +334,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
     public void lost() {
         UpstreamStatus before = status;
         status = new UpstreamStatus(
-                "", before.view(), before.requestedNanos(), before.index(), before.incarnation(), before.residences());
+                "", before.view(), before.requestedNanos(), before.index(), before.incarnation(), before.ownerships());
         missed.run();
         // Skip the watchers of users, which stay as last reported until the next upstream or the leader updates them.
         watchers.keySet().stream()
@@ -440,7 +440,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
 
     @Override
     public Map<Integer, KeyOwnership> ownerships() {
-        return status.residences();
+        return status.ownerships();
     }
 
     /**

@@ -76,8 +76,8 @@ public final class RoutedLayout {
     }
 
     /** Whether another node's replica, with this key ownership, knows that the database has moved. */
-    public boolean isKnownBy(Map<Integer, KeyOwnership> residences) {
-        return layout.generation() == 0 || residences.containsKey(database);
+    public boolean isKnownBy(Map<Integer, KeyOwnership> ownerships) {
+        return layout.generation() == 0 || ownerships.containsKey(database);
     }
 
     private boolean hasOwnership(GroupRoute route) {

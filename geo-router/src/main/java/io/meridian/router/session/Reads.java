@@ -409,7 +409,7 @@ public final class Reads {
         return !upstream.upstream().isEmpty()
                 && !level.isLinearizable()
                 && level.allows(Math.max(0, upstream.view().getStalenessMillis() - STALENESS_REFRESH_MILLIS))
-                && routing.layout().isKnownBy(upstream.residences());
+                && routing.layout().isKnownBy(upstream.ownerships());
     }
 
     /**

@@ -38,7 +38,7 @@ final class MessageGateTest {
             .moved(Bytes.EMPTY, "eu/0")
             .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1, 0))
             .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, old.appliedIndex() + 1, 0));
-    private final Map<Integer, KeyOwnership> residences =
+    private final Map<Integer, KeyOwnership> ownerships =
             Map.of(0, new KeyOwnership("eu/0", layout, layout, KeyOwnership.Stage.SETTLED, 1, 0));
     private final BlockingQueue<Effect> delivered = new LinkedBlockingQueue<>();
     private final Semaphore missed = new Semaphore(0);
@@ -56,15 +56,15 @@ final class MessageGateTest {
 
     @Test
     void onlyTheMovedDatabasesMessagesWaitForTheFence() throws InterruptedException {
-        gate.accept("eu/0", List.of(message(0, "a"), CHANGE, message(1, "other")), residences);
-        gate.accept("eu/0", List.of(message(0, "b")), residences);
+        gate.accept("eu/0", List.of(message(0, "a"), CHANGE, message(1, "other")), ownerships);
+        gate.accept("eu/0", List.of(message(0, "b")), ownerships);
         assertThat(delivered).containsExactly(CHANGE, message(1, "other"));
         delivered.clear();
 
         old.applyOne();
 
         assertThat(delivered.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "a"));
-        gate.accept("eu/0", List.of(message(0, "c")), residences);
+        gate.accept("eu/0", List.of(message(0, "c")), ownerships);
         assertThat(delivered).containsExactly(message(0, "b"), message(0, "c"));
     }
 
@@ -80,7 +80,7 @@ final class MessageGateTest {
         MessageGate ahead =
                 new MessageGate(_ -> Optional.of(beforeEffects), fence -> fence, delivered::addAll, _ -> {}, 60_000);
 
-        ahead.accept("eu/0", List.of(message(0, "new")), residences);
+        ahead.accept("eu/0", List.of(message(0, "new")), ownerships);
         ahead.accept("us/0", List.of(message(0, "old")), Map.of());
         old.applyOne();
 
@@ -90,19 +90,19 @@ final class MessageGateTest {
 
     @Test
     void gapIsReportedOnceIfTheFenceNeverArrives() throws Exception {
-        gate.accept("eu/0", List.of(message(0, "a")), residences);
+        gate.accept("eu/0", List.of(message(0, "a")), ownerships);
 
         applier.submit(() -> old.timeOutWaits(60_000)).get();
 
         assertThat(missed.availablePermits()).isOne();
-        gate.accept("eu/0", List.of(message(0, "b")), residences);
+        gate.accept("eu/0", List.of(message(0, "b")), ownerships);
         assertThat(delivered).containsExactly(message(0, "b"));
     }
 
     @Test
     void startingReplicaIsWaitedFor() throws InterruptedException {
         old.serve(false);
-        gate.accept("eu/0", List.of(message(0, "new")), residences);
+        gate.accept("eu/0", List.of(message(0, "new")), ownerships);
         old.serve(true);
         gate.accept("us/0", List.of(message(0, "old")), Map.of());
         old.applyOne();
@@ -113,9 +113,9 @@ final class MessageGateTest {
 
     @Test
     void oldMessagesAreDroppedOnceLaterOnesHaveOvertakenThem() throws Exception {
-        gate.accept("eu/0", List.of(message(0, "dropped")), residences);
+        gate.accept("eu/0", List.of(message(0, "dropped")), ownerships);
         applier.submit(() -> old.timeOutWaits(60_000)).get();
-        gate.accept("eu/0", List.of(message(0, "new")), residences);
+        gate.accept("eu/0", List.of(message(0, "new")), ownerships);
 
         gate.accept("us/0", List.of(message(0, "old"), CHANGE, message(1, "other")), Map.of());
         old.applyOne();
@@ -139,7 +139,7 @@ final class MessageGateTest {
                 delivered::addAll,
                 _ -> {},
                 60_000);
-        failingOver.accept("eu/0", List.of(message(0, "dropped")), residences);
+        failingOver.accept("eu/0", List.of(message(0, "dropped")), ownerships);
         applier.submit(() -> old.timeOutWaits(60_000)).get();
 
         keptIndex.set(old.appliedIndex());
@@ -153,7 +153,7 @@ final class MessageGateTest {
     @Test
     void oldMessagesAreDroppedIfTheirStoppedReplicaResumes() {
         old.degrade("has no space");
-        gate.accept("eu/0", List.of(message(0, "new")), residences);
+        gate.accept("eu/0", List.of(message(0, "new")), ownerships);
 
         gate.accept("us/0", List.of(message(0, "old")), Map.of());
 
@@ -172,7 +172,7 @@ final class MessageGateTest {
 
     @Test
     void messagesAreDroppedWhenTooManyAreHeld() {
-        gate.accept("eu/0", List.of(message(0, "x".repeat(17 << 20))), residences);
+        gate.accept("eu/0", List.of(message(0, "x".repeat(17 << 20))), ownerships);
 
         assertThat(missed.availablePermits()).isOne();
         assertThat(delivered).isEmpty();
@@ -209,7 +209,7 @@ final class MessageGateTest {
         @Test
         void olderMessagesPassFirstEvenIfNewerOnesWereHeldLonger() {
             ofNode.accept("ap/0", List.of(message(0, "m3")), ofThird);
-            ofNode.accept("eu/0", List.of(message(0, "m2")), residences);
+            ofNode.accept("eu/0", List.of(message(0, "m2")), ownerships);
             reachFence(second);
             ofNode.accept("us/0", List.of(message(0, "m1")), Map.of());
             reachFence(first);

@@ -77,7 +77,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
     private volatile long silenceMillis;
     private volatile long laterStalenessMillis = -1;
     private volatile long clockAheadMillis;
-    private volatile Map<Integer, KeyOwnership> residences = Map.of();
+    private volatile Map<Integer, KeyOwnership> ownerships = Map.of();
 
     private final KeyWatches watches;
     private final List<Consumer<List<Effects.Effect>>> effectListeners = new CopyOnWriteArrayList<>();
@@ -230,12 +230,12 @@ public final class EngineReplica implements Replica, AutoCloseable {
 
     /** Sets the reported key ownership of database 0. */
     public void setOwnership(KeyOwnership ownership) {
-        residences = Map.of(0, ownership);
+        ownerships = Map.of(0, ownership);
     }
 
     @Override
     public Map<Integer, KeyOwnership> ownerships() {
-        return residences;
+        return ownerships;
     }
 
     /** The number of waits for an index. */

@@ -144,9 +144,9 @@ public final class Members {
         ReplicaStatus status = replica.status();
         ReplicaReport.Builder report = ReplicaReport.newBuilder();
         if (withTerms) {
-            ReportedOwnerships.Builder residences = report.getOwnershipsBuilder();
+            ReportedOwnerships.Builder ownerships = report.getOwnershipsBuilder();
             replica.ownerships()
-                    .forEach((database, ownership) -> residences.putByDatabase(
+                    .forEach((database, ownership) -> ownerships.putByDatabase(
                             database, ByteString.copyFrom(ownership.encoded().toArray())));
         }
         return report.setVersion(version)

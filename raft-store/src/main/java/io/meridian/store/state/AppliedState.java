@@ -78,7 +78,7 @@ public final class AppliedState {
     private volatile long lastMillis;
     private volatile Map<Integer, AclUsers> users = Map.of();
     private volatile RemovalCounts removalCounts = RemovalCounts.NONE;
-    private volatile Map<Integer, KeyOwnership> residences = Map.of();
+    private volatile Map<Integer, KeyOwnership> ownerships = Map.of();
     private volatile int groupLevel = FeatureLevels.BASE;
     private volatile @Nullable String failure;
     // True after the old state is released and until the new one is loaded. Written under the exclusive lock.
@@ -177,8 +177,8 @@ public final class AppliedState {
         return removalCounts;
     }
 
-    public Map<Integer, KeyOwnership> residences() {
-        return residences;
+    public Map<Integer, KeyOwnership> ownerships() {
+        return ownerships;
     }
 
     /** The group's feature level, as of the last entry applied here. */
@@ -478,7 +478,7 @@ public final class AppliedState {
     private void publishApplied(long index) {
         agreedClock.record(index, state.aheadMillis());
         users = state.users();
-        residences = state.ownerships(); // before the index, so that whoever sees that also sees the moves up to it
+        ownerships = state.ownerships(); // before the index, so that whoever sees that also sees the moves up to it
         lastMillis = state.epochMillis();
         appliedIndex = index;
         incarnation = state.incarnation();
