@@ -20,7 +20,7 @@ public final class KeyPrefetcher {
 
     private final GroupKeys keys;
     private final int[] tags = new int[COUNT];
-    private final @Nullable Segment[] segments = new @Nullable Segment[COUNT];
+    private final @Nullable TableSegment[] segments = new @Nullable TableSegment[COUNT];
     private final int[] positions = new int[COUNT];
     private int count;
     // Never read; it keeps the JIT compiler from eliminating the prefetching loads.

@@ -32,13 +32,13 @@ final class KeyTable {
     static final int DEPTH_MAX = 24;
 
     // Segments less than a sixth full are merged; the result is at most a third full, far from splitting again.
-    private static final int JOIN_BELOW = Segment.COUNT_MAX / 6;
+    private static final int JOIN_BELOW = TableSegment.COUNT_MAX / 6;
 
     private final SipHash hash;
     private final Slabs slabs;
     private final ExpiryIndex expiries;
     private final Slabs.Relocation relocation = this::relocate;
-    private Segment[] directory;
+    private TableSegment[] directory;
     private int depth;
     // How many segments are as deep as the directory; when none is, the directory can be halved.
     private int deepest;
@@ -46,11 +46,11 @@ final class KeyTable {
 
     /** @param slabs empty, and for this table alone */
     KeyTable(SipHash hash, Slabs slabs) {
-        this(hash, new ExpiryIndex(Slot::expiry, slabs), new Segment[] {Segment.empty(slabs, 0, 0)}, 0, 0);
+        this(hash, new ExpiryIndex(Slot::expiry, slabs), new TableSegment[] {TableSegment.empty(slabs, 0, 0)}, 0, 0);
     }
 
     /** Creates a table from segments that all have this depth and hold {@code size} slots in total. */
-    private KeyTable(SipHash hash, ExpiryIndex expiries, Segment[] segments, int depth, long size) {
+    private KeyTable(SipHash hash, ExpiryIndex expiries, TableSegment[] segments, int depth, long size) {
         this.hash = hash;
         this.slabs = segments[0].slabs;
         this.expiries = expiries;
@@ -77,13 +77,13 @@ final class KeyTable {
         return (int) (hash.hash(key) >>> 32);
     }
 
-    Segment segmentOf(int tag) {
+    TableSegment segmentOf(int tag) {
         return directory[indexOf(tag)];
     }
 
     @Nullable
     Object find(int tag, Bytes key) {
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         int position = segment.find(tag, key);
         return position < 0 ? null : segment.slotAt(position);
     }
@@ -95,7 +95,7 @@ final class KeyTable {
      */
     @Nullable
     Object findAndTouch(int tag, Bytes key, AccessStamps uses, long random, int number) {
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         int position = segment.find(tag, key);
         if (position < 0) {
             return null;
@@ -119,7 +119,7 @@ final class KeyTable {
     @Nullable
     Bytes share(Bytes key, BiFunction<Slabs, Integer, Bytes> part) {
         int tag = tagOf(key);
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         int position = segment.find(tag, key);
         int address = position < 0 ? NO_ADDRESS : segment.addressAt(position);
         if (address == NO_ADDRESS) {
@@ -131,7 +131,7 @@ final class KeyTable {
 
     /** Records a read that another replica reported, for every key with this tag; there is rarely more than one. */
     void touchReported(int tag, AccessStamps uses, int reportedCount, long random) {
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         for (int position = segment.positionFrom(tag);
                 position < segment.length() && segment.tagAt(position) == tag && segment.isOccupied(position);
                 position++) {
@@ -141,7 +141,7 @@ final class KeyTable {
 
     /** A key's access stamp (see {@link AccessStamps}); 0 if the key does not exist. */
     short accessStampOf(int tag, Bytes key) {
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         int position = segment.find(tag, key);
         return position < 0 ? 0 : segment.stampAt(position);
     }
@@ -149,7 +149,7 @@ final class KeyTable {
     /** Refreshes the access stamps of all segments that overlap the tag range. */
     void refreshStamps(long fromTag, long toTag, AccessStamps uses) {
         for (long tag = fromTag; tag < toTag; ) {
-            Segment segment = directory[indexOf((int) tag)];
+            TableSegment segment = directory[indexOf((int) tag)];
             for (int position = 0; position < segment.length(); position++) {
                 if (segment.isOccupied(position)) {
                     segment.stampAt(position, uses.refreshed(segment.stampAt(position)));
@@ -164,7 +164,7 @@ final class KeyTable {
     Object put(int tag, Bytes key, Object slot, AccessStamps uses) {
         // Each change has its own version, which is random enough for the LFU counter.
         long random = Slot.version(slot);
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         int position = segment.find(tag, key);
         if (position >= 0) {
             segment.stampAt(position, uses.next(segment.stampAt(position), random));
@@ -174,7 +174,7 @@ final class KeyTable {
         return null;
     }
 
-    private Object replace(Segment segment, int position, Object slot) {
+    private Object replace(TableSegment segment, int position, Object slot) {
         Object old = segment.slotAt(position);
         int oldAddress = segment.addressAt(position);
         if (oldAddress != NO_ADDRESS && slot instanceof byte[] packed && slabs.overwrite(oldAddress, packed)) {
@@ -211,7 +211,7 @@ final class KeyTable {
     }
 
     private void add(int tag, Object slot, short stamp) {
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         while (segment.isFull() && maySplit(segment)) {
             split(segment, tag);
             segment = directory[indexOf(tag)];
@@ -224,7 +224,7 @@ final class KeyTable {
 
     @Nullable
     Object remove(int tag, Bytes key) {
-        Segment segment = directory[indexOf(tag)];
+        TableSegment segment = directory[indexOf(tag)];
         int position = segment.find(tag, key);
         if (position < 0) {
             return null;
@@ -250,7 +250,7 @@ final class KeyTable {
     void check() {
         long seen = 0;
         for (int i = 0; i < directory.length; ) {
-            Segment segment = directory[i];
+            TableSegment segment = directory[i];
             segment.check();
             int span = 1 << (depth - segment.depth());
             for (int j = i; j < i + span; j++) {
@@ -294,13 +294,13 @@ final class KeyTable {
      * Whether splitting helps. Nearly identical tags would double the directory in vain, so it may never have more
      * references than there are keys.
      */
-    private boolean maySplit(Segment segment) {
+    private boolean maySplit(TableSegment segment) {
         return segment.depth() < depth || (depth < DEPTH_MAX && directory.length < size);
     }
 
-    private void split(Segment segment, int tag) {
+    private void split(TableSegment segment, int tag) {
         if (segment.depth() == depth) {
-            Segment[] doubled = new Segment[directory.length * 2];
+            TableSegment[] doubled = new TableSegment[directory.length * 2];
             for (int i = 0; i < directory.length; i++) {
                 doubled[2 * i] = directory[i];
                 doubled[2 * i + 1] = directory[i];
@@ -318,17 +318,17 @@ final class KeyTable {
     }
 
     /** Merges a small segment with its buddy if that is small too, and repeats upwards. */
-    private void join(Segment small, int tag) {
-        Segment segment = small;
+    private void join(TableSegment small, int tag) {
+        TableSegment segment = small;
         while (segment.depth() > 0 && segment.count() < JOIN_BELOW) {
             int span = 1 << (depth - segment.depth());
             int start = indexOf(tag) & -span;
-            Segment buddy = directory[start ^ span];
+            TableSegment buddy = directory[start ^ span];
             if (buddy.depth() != segment.depth() || buddy.count() >= JOIN_BELOW) {
                 return;
             }
             boolean isLower = (start & span) == 0;
-            segment = isLower ? Segment.joined(segment, buddy) : Segment.joined(buddy, segment);
+            segment = isLower ? TableSegment.joined(segment, buddy) : TableSegment.joined(buddy, segment);
             int wholeStart = start & -(2 * span);
             Arrays.fill(directory, wholeStart, wholeStart + 2 * span, segment);
             if (span == 1) {
@@ -341,7 +341,7 @@ final class KeyTable {
     }
 
     private void halveDirectory() {
-        Segment[] halved = new Segment[directory.length / 2];
+        TableSegment[] halved = new TableSegment[directory.length / 2];
         depth--;
         for (int i = 0; i < halved.length; i++) {
             halved[i] = directory[2 * i];
@@ -352,14 +352,14 @@ final class KeyTable {
     }
 
     /** One more than the highest tag of a segment, given any of its tags. */
-    private static long endOf(Segment segment, long tag) {
+    private static long endOf(TableSegment segment, long tag) {
         int below = 32 - segment.depth();
         return ((tag >>> below) + 1) << below;
     }
 
     /** Iterates over the slots in tag order. */
     final class Cursor {
-        private Segment segment;
+        private TableSegment segment;
         private int position;
         private long segmentEnd;
         private @Nullable Object slot;
@@ -423,7 +423,7 @@ final class KeyTable {
 
         /** Whether another table with the same hash function has the current key. */
         boolean isKeyIn(KeyTable other) {
-            Segment theirs = other.segmentOf(tag());
+            TableSegment theirs = other.segmentOf(tag());
             // Comparing the tag first usually avoids allocating a view of the key.
             return theirs.tagAt(theirs.probe(tag())) == tag() && theirs.find(tag(), segment.peekKeyAt(position)) >= 0;
         }
@@ -462,14 +462,14 @@ final class KeyTable {
     /** Bulk-loads a table from slots that arrive in tag order, without searching, moving or splitting. */
     static final class Builder {
         /** The maximum average number of keys per segment, chosen so that few segments overflow. */
-        private static final int SEGMENT_KEYS = Segment.COUNT_MAX * 6 / 7;
+        private static final int SEGMENT_KEYS = TableSegment.COUNT_MAX * 6 / 7;
 
         private final SipHash hash;
         private final int depth;
-        private final Segment[] directory;
+        private final TableSegment[] directory;
         // The segment being built: its index, and its tags and slots so far.
         private int index;
-        private int[] tags = new int[Segment.COUNT_MAX];
+        private int[] tags = new int[TableSegment.COUNT_MAX];
         private final SlotArray slots;
         private final Queue<ExpiryIndex.Run> expiries = new ArrayDeque<>();
         private int count;
@@ -480,7 +480,7 @@ final class KeyTable {
             this.slots = new SlotArray(slabs, tags.length);
             this.hash = hash;
             this.depth = Math.min(KeyTable.DEPTH_MAX, Long.SIZE - Long.numberOfLeadingZeros(size / SEGMENT_KEYS));
-            this.directory = new Segment[1 << depth];
+            this.directory = new TableSegment[1 << depth];
         }
 
         /**
@@ -524,10 +524,10 @@ final class KeyTable {
         }
 
         private void closeSegments(int end) {
-            directory[index++] = Segment.ofSorted(depth, tags, slots, count);
+            directory[index++] = TableSegment.ofSorted(depth, tags, slots, count);
             count = 0;
             while (index < end) {
-                directory[index++] = Segment.empty(slots.slabs, depth, 0);
+                directory[index++] = TableSegment.empty(slots.slabs, depth, 0);
             }
         }
     }

@@ -5,7 +5,7 @@
  * <p>Imports values, never commands. Start reading at {@link io.meridian.engine.keyspace.Keyspace}.
  *
  * <pre>
- * GroupKeys -- database, number --&gt; NumberedKeys = KeyTable (Segment: tags, slots, access stamps) + two ExpiryIndex
+ * GroupKeys -- database, number --&gt; NumberedKeys = KeyTable (TableSegment: tags, slots, stamps) + two ExpiryIndex
  *                                                  slot = PackedString (key and short string; in Slabs) | KeyEntry
  * NumberedView, NumberedKeyspace   what one command reads and changes; expired keys are hidden here
  * ActiveExpiry, EvictionSample     remove expired keys; choose keys to evict

@@ -12,7 +12,7 @@ import java.util.Arrays;
  * whole array is sorted. Iterating in hash order is then an array scan, and a split cuts the array in two. A parallel
  * array holds each key's access stamp ({@code AccessStamps}), which readers update under the shared lock.
  */
-final class Segment extends SlotArray {
+final class TableSegment extends SlotArray {
     /** A larger segment splits; at this size a rebuild takes a few microseconds. */
     static final int COUNT_MAX = 448;
 
@@ -30,7 +30,7 @@ final class Segment extends SlotArray {
     // The position after the slot that was appended last.
     private int appended;
 
-    private Segment(Slabs slabs, int depth, int homes) {
+    private TableSegment(Slabs slabs, int depth, int homes) {
         super(slabs, homes + slack(homes));
         this.depth = depth;
         this.homes = homes;
@@ -39,7 +39,7 @@ final class Segment extends SlotArray {
         Arrays.fill(tags, FREE);
     }
 
-    private Segment(Segment other) {
+    private TableSegment(TableSegment other) {
         super(other.slabs, other.length());
         this.depth = other.depth;
         this.count = other.count;
@@ -50,13 +50,13 @@ final class Segment extends SlotArray {
     }
 
     /** Creates an empty segment with capacity for {@code capacity} slots. */
-    static Segment empty(Slabs slabs, int depth, int capacity) {
-        return new Segment(slabs, depth, homesFor(capacity));
+    static TableSegment empty(Slabs slabs, int depth, int capacity) {
+        return new TableSegment(slabs, depth, homesFor(capacity));
     }
 
     /** Creates a segment from the first {@code count} slots, which are sorted by tag. */
-    static Segment ofSorted(int depth, int[] tags, SlotArray slots, int count) {
-        Segment segment = empty(slots.slabs, depth, count);
+    static TableSegment ofSorted(int depth, int[] tags, SlotArray slots, int count) {
+        TableSegment segment = empty(slots.slabs, depth, count);
         for (int i = 0; i < count; i++) {
             segment.append(tags[i], slots, i, (short) 0);
         }
@@ -186,11 +186,11 @@ final class Segment extends SlotArray {
     }
 
     /** Keeps the lower half of the tag range, and returns a segment with the upper half. */
-    Segment split() {
+    TableSegment split() {
         int bit = 1 << (31 - depth);
-        Segment old = takeAll();
+        TableSegment old = takeAll();
         depth++;
-        Segment upper = new Segment(slabs, depth, HOMES_FULL);
+        TableSegment upper = new TableSegment(slabs, depth, HOMES_FULL);
         for (int position = 0; position < old.length(); position++) {
             if (old.isOccupied(position)) {
                 int tag = old.tags[position];
@@ -201,8 +201,8 @@ final class Segment extends SlotArray {
     }
 
     /** Merges the lower and upper half of a tag range. */
-    static Segment joined(Segment lower, Segment upper) {
-        Segment merged = empty(lower.slabs, lower.depth - 1, lower.count + upper.count);
+    static TableSegment joined(TableSegment lower, TableSegment upper) {
+        TableSegment merged = empty(lower.slabs, lower.depth - 1, lower.count + upper.count);
         merged.appendAll(lower);
         merged.appendAll(upper);
         return merged;
@@ -262,15 +262,15 @@ final class Segment extends SlotArray {
     }
 
     private void resize(int newHomes) {
-        Segment old = takeAll();
+        TableSegment old = takeAll();
         homes = newHomes;
         setPositions(homes + slack(homes));
         appendAll(old);
     }
 
     /** Empties this segment, and returns a copy of what it held. The copy dies young, unlike these arrays. */
-    private Segment takeAll() {
-        Segment copy = new Segment(this);
+    private TableSegment takeAll() {
+        TableSegment copy = new TableSegment(this);
         clear(0, length());
         Arrays.fill(tags, FREE);
         count = 0;
@@ -278,7 +278,7 @@ final class Segment extends SlotArray {
         return copy;
     }
 
-    private void appendAll(Segment from) {
+    private void appendAll(TableSegment from) {
         for (int position = 0; position < from.length(); position++) {
             if (from.isOccupied(position)) {
                 append(from.tags[position], from, position, from.stamps[position]);
