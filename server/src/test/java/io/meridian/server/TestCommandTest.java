@@ -63,9 +63,11 @@ final class TestCommandTest {
     void firstArgumentSelectsTheSuite() throws IOException {
         Program launcher = new Program(tree.resolve("bin/meridian"));
 
-        assertThat(launcher.run(environment, "", "test").output()).endsWith(" -ntp verify\n");
-        assertThat(launcher.run(environment, "", "test", "full", "-o").output()).endsWith(" -ntp verify -o\n");
-        assertThat(launcher.run(environment, "", "test", "-Dseed=7").output()).endsWith(" -ntp verify -Dseed=7\n");
+        assertThat(launcher.run(environment, "", "test").output()).contains(" -ntp verify\nmeridian: finished after");
+        assertThat(launcher.run(environment, "", "test", "full", "-o").output())
+                .contains(" -ntp verify -o\nmeridian: finished after");
+        assertThat(launcher.run(environment, "", "test", "-Dseed=7").output())
+                .contains(" -ntp verify -Dseed=7\nmeridian: finished after");
         assertThat(launcher.run(environment, "", "test").output())
                 .contains(" -pl !chaos-tests -Dsuite=short ", " -pl chaos-tests -Dsuite=short ");
         assertThat(launcher.run(environment, "", "test", "fast", "-o").output())
@@ -74,6 +76,10 @@ final class TestCommandTest {
         assertThat(launcher.run(environment, "", "test", "chaos", "-Dseed=7").output())
                 .contains(" -pl chaos-tests ", " -Dit.test=ChaosIT,DrillsIT,LivingClusterIT,UpgradeIT ")
                 .endsWith(" -Dseed=7\n");
+        assertThat(launcher.run(environment, "", "test").output())
+                .containsPattern("Java tests +\\d+ s")
+                .containsPattern("lint Java +\\d+ s");
+
         Result wrong = launcher.run(environment, "", "test", "choas");
         assertThat(wrong.status()).isEqualTo(1);
         assertThat(wrong.output())
@@ -251,7 +257,7 @@ final class TestCommandTest {
         environment.put("CI", "");
         assertThat(launcher.run(environment, "", "test").output())
                 .contains("meridian: skipping the tests that compare with Redis\n")
-                .endsWith(" -ntp verify\n");
+                .contains(" -ntp verify\nmeridian: finished after");
         environment.put("CI", "true");
         assertThat(launcher.run(environment, "", "test").output())
                 .endsWith("meridian: skipping the tests that compare with Redis\n");
