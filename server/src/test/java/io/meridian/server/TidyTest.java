@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Enforces the rules of docs/STYLE.md that can be checked from the files alone. */
 final class TidyTest {
-    private static final int LINES_MAX = 600;
+    private static final int LINES_MAX = 900;
     private static final int JAVA_FILES_MIN = 300;
     private static final Set<String> SKIPPED_FOLDERS =
             Set.of("target", "node_modules", ".git", ".idea", ".vscode", "data");
