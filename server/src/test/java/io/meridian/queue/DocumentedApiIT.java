@@ -147,6 +147,7 @@ class DocumentedApiIT {
                 GET bulkActions/$action -> /createdAt ; /completedAt
                 GET bulkActions/other -> 404
                 GET bulkActions?state=IN_PROGRESS&count=5&cursor= -> /bulkActions ; !/bulkActions/0 ; !/cursor
+                GET bulkActions -> 400
                 GET bulkActions?state=OTHER -> 400""");
     }
 
@@ -272,7 +273,8 @@ class DocumentedApiIT {
                 DELETE workflows/runs?host=127.0.0.1&path=/ok&async=true -> /cancelled=1 ; /actionId>action
                 GET workflows/bulkActions/$action -> /kind=cancel ; /state=FINISHED ; /total=1 ; /processed=1
                 GET workflows/bulkActions/other -> 404
-                GET workflows/bulkActions?state=FINISHED&count=5 -> /bulkActions ; !/cursor
+                GET workflows/bulkActions?state=FINISHED -> 400
+                GET workflows/bulkActions?state=IN_PROGRESS&count=5 -> /bulkActions ; !/cursor
                 DELETE workflows/runs?workflowRunIds=other&async=true -> /cancelled=0 ; !/actionId""");
     }
 

@@ -51,7 +51,10 @@ public final class BulkActionEndpoints {
     private static Response list(QueueCall call) {
         Parameters parameters = Parameters.of(call.request(), Set.of("cursor", "count", "state"));
         var _ = parameters.count(1);
-        var _ = parameters.one("state").map(state -> Filters.oneOf("state", state, List.of("IN_PROGRESS", "FINISHED")));
+        if (parameters.one("state").filter("IN_PROGRESS"::equals).isEmpty()) {
+            throw QueueError.INVALID.because("finished bulk actions are not stored, so only state=IN_PROGRESS can be"
+                    + " listed; fetch a finished one by its actionId");
+        }
         ObjectNode json = Json.object();
         json.putArray("bulkActions");
         return Json.ok(json);
