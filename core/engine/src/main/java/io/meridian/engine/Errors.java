@@ -19,13 +19,20 @@ public final class Errors {
     public static final Reply.Failure OUT_OF_RANGE = new Reply.Failure("ERR index out of range");
     public static final Reply.Failure TOO_LONG =
             Reply.Failure.limit("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
-    /** The error for a request that reuses the Idempotency-Key of a different request. */
+    /**
+     * The error for a request that reuses the Idempotency-Key of a different request.
+     *
+     * @apiNote Use a new key for each different request.
+     */
     public static final Reply.Failure IDEMPOTENCY_KEY_REUSED =
             new Reply.Failure("ERR another request had this Idempotency-Key, and nothing was applied");
 
     /**
      * The error for a retried write whose original reply was dropped. It is not {@link FailureKind#APPLIED}, because
      * that reply may have been an error, but the client must not retry either.
+     *
+     * @apiNote The leader changed before it replied, and the reply was too long to store. The write was applied once,
+     *     unless its reply was an error. Do not repeat it.
      */
     public static final Reply.Failure REPLY_NOT_KEPT =
             FailureKind.UNKNOWN.failure("the command has run, but its reply is not kept any more");
@@ -50,11 +57,19 @@ public final class Errors {
     /** The error for any access to a database that its group has dropped. */
     public static final Reply.Failure DATABASE_DELETED = new Reply.Failure("ERR the database has been deleted");
 
-    /** The error for a command whose node has missed a rotation of its client's token. */
+    /**
+     * The error for a command whose node has missed a rotation of its client's token.
+     *
+     * @apiNote Connect again with the new token.
+     */
     public static final Reply.Failure TOKEN_ROTATED =
             new Reply.Failure("WRONGPASS the token has been rotated, and the command was not run");
 
-    /** The error for a command whose node has missed the deletion of its client's user or password. */
+    /**
+     * The error for a command whose node has missed the deletion of its client's user or password.
+     *
+     * @apiNote Connect again with a valid user and password.
+     */
     public static final Reply.Failure USER_REVOKED =
             new Reply.Failure("WRONGPASS the user or its password has been removed, and the command was not run");
 

@@ -7,36 +7,70 @@ import java.util.List;
  * The error kinds that Meridian itself distinguishes, each with the prefix of its error line.
  *
  * <p>The kind is derived from the line, just as clients do it. A script may return any line; see
- * {@link Reply.Failure#ofScript}.
+ * {@link Reply.Failure#ofScript}. The Javadoc of each kind is its text in docs/reference/errors.md.
  */
 public enum FailureKind {
-    /** The key holds a value of the wrong type. */
+    /** The key holds a value of the wrong type, as in Redis. */
     WRONGTYPE("WRONGTYPE "),
-    /** The write was applied but its reply is lost; do not retry. */
+    /** The write was applied once, but its reply is too large or no longer stored. <b>Do not repeat it.</b> */
     APPLIED("UNKNOWN applied, but "),
-    /** The write may have been applied, or may be applied later. */
+    /**
+     * The write may have been applied, or may be applied later. <b>Read before you repeat it</b>, or repeat a REST
+     * request with the same {@code Idempotency-Key}.
+     *
+     * <p>{@code UNKNOWN the change is in effect, but not yet safe …} is different: no other region has confirmed a
+     * change of ACL users, so a failover could undo it. Repeat that change.
+     */
     UNKNOWN("UNKNOWN "),
-    /** No node that could serve the command answered; nothing was applied. */
+    /**
+     * No node that could serve the command has answered. Retry, if necessary at another node.
+     *
+     * <p>While a group has no leader, a node retries a request for up to {@code timeouts.request} before it gives this
+     * error.
+     */
     CLUSTERDOWN("CLUSTERDOWN "),
-    /** The node is still loading the state that it needs to answer. */
+    /**
+     * The node does not yet have the state that it needs to answer, or the database is being restored. Retry, if
+     * necessary at another node.
+     */
     LOADING("LOADING "),
-    /** The keys have moved to another group; nothing was applied. */
+    /** The command was overtaken by a change, such as a move of its keys or new permissions of its user. Retry it. */
     TRYAGAIN("TRYAGAIN "),
-    /** The group rejects writes until an operator fixes a problem. */
+    /** An operator must fix a problem first, usually the leader's full disk. Retrying is safe, but fails until then. */
     MISCONF("MISCONF "),
-    /** The node or group is overloaded. */
+    /**
+     * The database has used up a quota or its time budget, or the node is overloaded. Retry later; over REST, after
+     * {@code Retry-After}.
+     */
     BUSY("BUSY "),
-    /** There is not enough memory for what the command would add. */
+    /**
+     * There is not enough memory for what the command would add. Delete data, enable eviction, or raise the limit. If
+     * the database is below its limit, retry.
+     */
     OOM("OOM "),
-    /** The command's keys are in different groups. */
+    /** The command's keys have different homes, and it cannot run in parts. Send one command for each home. */
     CROSSREGION("CROSSREGION "),
-    /** The command exceeds the size limit; the detail has the limit and the actual size. */
+    /**
+     * The command exceeds {@code limits.request-bytes}, or its database's own limit. The message has the limit and the
+     * actual size. Send less at a time.
+     */
     REQUEST_TOO_LARGE("ERR max request size exceeded. Limit: "),
-    /** A read's reply exceeds the size limit; the detail has the limit and the actual size. */
+    /**
+     * The reply of a read, or of a read-only transaction, exceeds {@code limits.reply-bytes} or its database's own
+     * limit. The size in the message may be less than that of the full reply. Ask for less at a time.
+     *
+     * <p>As at Upstash, REST reports it as {@code ERR max request size exceeded}.
+     */
     REPLY_TOO_LARGE("ERR max reply size exceeded. Limit: "),
-    /** The command is unknown; the detail starts with its name, up to a quote. */
+    /**
+     * Meridian does not have the command whose name follows in quotes. REST reports it as {@code ERR Command is not
+     * available}.
+     */
     NO_SUCH_COMMAND("ERR unknown command '"),
-    /** Any other error; the detail is the whole line. */
+    /**
+     * Any other error, such as {@code ERR}, {@code NOAUTH} or {@code NOPERM}. Most are as in Redis; these are
+     * Meridian's own that need an explanation.
+     */
     OTHER("");
 
     // The first match wins, so a kind must precede any kind whose prefix is a prefix of its own.

@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  * is bounded in length and found in one pass. Thread-safe.
  */
 public final class Glob {
-    /** The maximum pattern length; its character classes take up to 16 times as much memory. */
+    /**
+     * Limit (commands): Glob pattern | {BYTES_MAX}, with {MIDDLE_MAX} elements between its first and last star | The
+     * command is refused
+     *
+     * <p>A pattern's character classes take up to 16 times its length in memory.
+     */
     static final int BYTES_MAX = 1 << 20;
 
     /** The maximum number of elements between the first and last star; each 64 cost one step per byte of text. */

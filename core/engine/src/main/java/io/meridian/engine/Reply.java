@@ -21,9 +21,10 @@ public sealed interface Reply extends Response {
     Array EMPTY_ARRAY = new Array(List.of());
 
     /**
-     * The maximum number of items in a reply, which then takes about 64 MiB plus their content. Without it a short
-     * command could allocate many times the size of a large value, and inside a write or transaction it would do so on
-     * every replica.
+     * Limit (commands): Reply items, for the [commands](commands.md) that say so | {ITEMS_MAX} | The command is refused
+     *
+     * <p>Such a reply takes about 64 MiB plus its content. Without the limit a short command could allocate many times
+     * the size of a large value, and inside a write or transaction it would do so on every replica.
      */
     int ITEMS_MAX = 1 << 20;
 

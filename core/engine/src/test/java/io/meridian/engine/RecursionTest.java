@@ -18,9 +18,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -81,7 +79,9 @@ class RecursionTest {
             entry("CallerCheck", ONCE),
             entry("CommandReplies", ONCE),
             entry("ExpiryQuery", ONCE),
+            entry("HiddenTables", ONCE),
             entry("JsonBuilder", ONCE),
+            entry("KeyListeners", ONCE),
             entry("RdbReader", ONCE),
             entry("TokenCheck", ONCE),
             entry("ChunkDeque", INVERSE),
@@ -116,10 +116,8 @@ class RecursionTest {
                                 .add(type)));
 
         Set<String> found = new TreeSet<>();
-        for (Method method : calls.keySet()) {
-            if (callsItself(method)) {
-                found.add(method.owner.replaceAll(".*/|\\$.*", ""));
-            }
+        for (Method method : new Cycles().find()) {
+            found.add(method.owner.replaceAll(".*/|\\$.*", ""));
         }
 
         assertThat(found).isEqualTo(new TreeSet<>(BOUNDS.keySet()));
@@ -181,22 +179,46 @@ class RecursionTest {
         return all;
     }
 
-    private boolean callsItself(Method method) {
-        Set<Method> seen = new HashSet<>();
-        Deque<Method> open = new ArrayDeque<>(List.of(method));
-        while (!open.isEmpty()) {
-            for (Call called : calls.getOrDefault(open.pop(), Set.of())) {
-                for (Method target : targets(called)) {
-                    if (target.equals(method)) {
-                        return true;
-                    }
-                    if (seen.add(target)) {
-                        open.push(target);
-                    }
+    /** Finds the methods that can reach themselves, with Tarjan's algorithm for strongly connected components. */
+    private final class Cycles {
+        /** The position of a method whose component is complete. */
+        private static final int DONE = Integer.MAX_VALUE;
+
+        private final Map<Call, List<Method>> targetsByCall = new HashMap<>();
+        private final List<Method> stack = new ArrayList<>();
+        private final Map<Method, Integer> positions = new HashMap<>();
+        private final Set<Method> recursive = new HashSet<>();
+
+        Set<Method> find() {
+            calls.keySet().forEach(this::visit);
+            return recursive;
+        }
+
+        /** Returns the lowest position on the stack that the method reaches. */
+        private int visit(Method method) {
+            int position = stack.size();
+            Integer known = positions.putIfAbsent(method, position);
+            if (known != null) {
+                return known;
+            }
+            stack.add(method);
+            int lowest = DONE;
+            for (Call call : calls.getOrDefault(method, Set.of())) {
+                for (Method target : targetsByCall.computeIfAbsent(call, RecursionTest.this::targets)) {
+                    lowest = Math.min(lowest, visit(target));
                 }
             }
+            if (lowest <= position) {
+                recursive.add(method);
+            }
+            if (lowest >= position) {
+                while (stack.size() > position) {
+                    positions.put(stack.removeLast(), DONE);
+                }
+                return DONE;
+            }
+            return lowest;
         }
-        return false;
     }
 
     /** The engine methods that a call may reach: in the declared type, its supertypes and its subtypes. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -204,6 +205,7 @@ final class HttpListenerTest {
     }
 
     @Test
+    @Tag("long")
     void slowClientThatKeepsReadingGetsAResponseThatTakesLongerThanTheTimeout() throws Exception {
         try (HttpListener impatient = listen(Duration.ofSeconds(2));
                 Socket socket = send(impatient, "GET /large HTTP/1.1\r\n" + CLOSE)) {
@@ -219,6 +221,7 @@ final class HttpListenerTest {
 
     /** Within a timeout, it reads far less than the third of the send buffer that makes the socket writable. */
     @Test
+    @Tag("long")
     void clientThatReadsLessThanTheSocketBuffersStaysConnected() throws Exception {
         try (HttpListener impatient = listen(Duration.ofSeconds(3));
                 Socket socket = new Socket()) {

@@ -42,6 +42,13 @@ public final class ChangeCompletion {
         return new Topology(next.build());
     }
 
+    /** The next version, in which the move in progress counts as just begun. */
+    public static Topology restarted(Topology moving) {
+        TopologyRecord.Builder next = moving.record().toBuilder().setVersion(moving.version() + 1);
+        next.getMoveBuilder().setSince(next.getVersion());
+        return new Topology(next.build());
+    }
+
     /** The next version after all groups have reached their target membership. Leaving nodes are removed. */
     public static Topology completed(Topology settled) {
         return completed(settled, _ -> true);

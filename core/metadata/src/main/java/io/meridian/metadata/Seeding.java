@@ -21,7 +21,12 @@ public record Seeding(Map<RegionId, Integer> groups, Map<Integer, GroupId> named
     /** One group per region. */
     public static final Seeding PLAIN = new Seeding(Map.of(), Map.of());
 
-    /** The maximum number of groups named after one region. Each costs every node threads, files and heartbeats. */
+    /**
+     * Limit (peers): Groups named after one region | {GROUPS_MAX} | The configuration, or {@code admin add-group}, is
+     * refused
+     *
+     * <p>Each costs every node threads, files and heartbeats.
+     */
     public static final int GROUPS_MAX = 64;
 
     public Seeding(Map<RegionId, Integer> groups, Map<Integer, GroupId> named) {

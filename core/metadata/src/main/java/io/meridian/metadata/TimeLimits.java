@@ -15,7 +15,12 @@ import java.util.Optional;
 public record TimeLimits(Optional<Long> scriptSteps, Optional<Long> timePerMinuteMillis) {
     public static final TimeLimits NONE = new TimeLimits(Optional.empty(), Optional.empty());
 
-    /** The default for a created database, as at Upstash. */
+    /**
+     * Limit (waiting): Time credits of a database | {databases.*.time-per-minute}; {CREATED_CREDIT_MILLIS} for a
+     * created database | Its commands wait, and then get {@code BUSY}
+     *
+     * <p>The default is the same as at Upstash.
+     */
     public static final long CREATED_CREDIT_MILLIS = 10_000;
 
     /** The credit of the database with this id in milliseconds per minute; 0 for no limit. */

@@ -10,7 +10,12 @@ import java.util.Optional;
  * been forgotten by a failover of the metadata group.
  */
 public final class Tombstones {
-    /** A node that has missed more removals than this sets its replicas aside, instead of deleting them. */
+    /**
+     * Limit (peers): Tombstones of removed groups and nodes | {KEPT_MAX} | The oldest is dropped. A node that has
+     * missed it keeps its replica
+     *
+     * <p>A node that has missed more removals than this sets its replicas aside, instead of deleting them.
+     */
     private static final int KEPT_MAX = 256;
 
     private Tombstones() {}

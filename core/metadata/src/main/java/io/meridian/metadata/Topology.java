@@ -315,7 +315,8 @@ public final class Topology {
         if (epoch.getNumber() <= fence.epoch() || epoch.getTermsCount() == 0) {
             return fence;
         }
-        long index = Math.min(fence.index(), epoch.getTerms(0).getIndex());
+        long index = Math.min(
+                lastKeptUpTo(fence).orElse(fence.index()), epoch.getTerms(0).getIndex());
         return new Layout.Fence(fence.group(), fence.incarnation(), index, epoch.getNumber());
     }
 
@@ -334,6 +335,11 @@ public final class Topology {
                         .filter(end -> end.getNumber() == entry.epoch())
                         .mapToLong(end -> Math.min(end.getIndex(), entry.index()))
                         .findFirst();
+    }
+
+    /** Whether a group's current log may lack an entry. */
+    public boolean mayHaveLost(Layout.Fence entry) {
+        return lastKeptUpTo(entry).orElse(-1) < entry.index();
     }
 
     private Optional<Epoch> epochOf(Layout.Fence fence) {
@@ -375,7 +381,7 @@ public final class Topology {
         return epochOf(fence)
                         .filter(epoch -> epoch.getHasRecordedMoves() && epoch.getNumber() > fence.epoch())
                         .isPresent()
-                && lastKeptUpTo(fence).orElse(-1) < fence.index();
+                && mayHaveLost(fence);
     }
 
     private static boolean hasReached(Layout layout, Layout.Fence fence) {
@@ -429,6 +435,22 @@ public final class Topology {
     /** The move in progress. */
     public Optional<MoveRecord> move() {
         return Optional.of(record.getMove()).filter(_ -> record.hasMove());
+    }
+
+    /**
+     * Whether a group must not serve a database, because it was failed over during the move in progress, and may have
+     * lost its half of the switch. The mover then ends or restarts the move. An operator may cancel it instead.
+     */
+    public boolean holdsSource(int database, String group) {
+        MoveRecord move = record.getMove();
+        return record.hasMove()
+                && move.getDatabase() == database
+                && !move.getIsCancelled()
+                && move.getSource().equals(group)
+                && findGroup(GroupId.parse(group))
+                        .map(source -> source.lineage().getEpoch())
+                        .filter(epoch -> epoch.getHasRecordedMoves() && epoch.getNumber() > move.getSince())
+                        .isPresent();
     }
 
     /** Whether a group is the source or the target of the move in progress. */

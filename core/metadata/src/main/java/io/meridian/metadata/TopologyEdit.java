@@ -8,6 +8,7 @@ import io.meridian.proto.EpochEnd;
 import io.meridian.proto.GroupRecord;
 import io.meridian.proto.LayoutRecord;
 import io.meridian.proto.Lineage;
+import io.meridian.proto.LoggedBatch;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.TopologyRecord;
@@ -464,6 +465,11 @@ public final class TopologyEdit {
      * Makes a group continue from one replica's log, without its current voters. This method sets the epoch's number.
      */
     public void startEpoch(GroupId id, Epoch epoch) throws RefusedException {
+        startEpoch(id, epoch, List.of());
+    }
+
+    /** The same, with the batches at the end of that log that are not known to be committed. */
+    public void startEpoch(GroupId id, Epoch epoch, List<LoggedBatch> uncommitted) throws RefusedException {
         Lineage.Builder lineage = group(id).getLineageBuilder();
         Epoch ended = lineage.getEpoch();
         long kept = epoch.getTermsCount() == 0 ? 0 : epoch.getTerms(0).getIndex();
@@ -482,11 +488,27 @@ public final class TopologyEdit {
         earlier.add(EpochEnd.newBuilder()
                 .setNumber(ended.getNumber())
                 .setIndex(kept)
+                .addAllUncommitted(uncommitted)
                 .build());
         lineage.setHasBegun(true)
                 .setEpoch(epoch.toBuilder()
                         .setNumber(version)
                         .addAllEarlier(earlier.subList(Math.max(0, earlier.size() - EPOCHS_KEPT), earlier.size())));
+    }
+
+    /** Replaces an epoch that has never begun with one that keeps more of the same log. */
+    public void correctEpoch(GroupId id, Epoch epoch, List<LoggedBatch> uncommitted) throws RefusedException {
+        Lineage.Builder lineage = group(id).getLineageBuilder();
+        Epoch.Builder corrected = epoch.toBuilder()
+                .setNumber(version)
+                .addAllEarlier(lineage.getEpoch().getEarlierList());
+        corrected
+                .getEarlierBuilderList()
+                .getLast()
+                .setIndex(epoch.getTerms(0).getIndex())
+                .clearUncommitted()
+                .addAllUncommitted(uncommitted);
+        lineage.setEpoch(corrected);
     }
 
     /** The next version, with its change in progress, assuming that all nodes are reachable. */

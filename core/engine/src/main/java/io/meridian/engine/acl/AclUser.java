@@ -49,10 +49,20 @@ public record AclUser(
     /** The prefix of the rule that sets {@link #level}. */
     public static final String LEVEL = "CONSISTENCY=";
 
-    /** How many passwords keep their SCRAM keys. A login tries each of them. */
+    /**
+     * Limit (kafka): Passwords with SCRAM keys | A user's newest {SCRAM_PASSWORDS_MAX} | Older ones work only with
+     * {@code PLAIN}
+     *
+     * <p>A login tries each of them.
+     */
     public static final int SCRAM_PASSWORDS_MAX = 8;
 
+    /**
+     * Limit (commands): Users changed by {@code ACL SETUSER} | {RULES_MAX} rules and {BYTES_MAX} each;
+     * {AclUsers.BYTES_MAX} per database | Refused
+     */
     private static final int RULES_MAX = 1_000;
+
     private static final int BYTES_MAX = 64 << 10;
     private static final Reply.Failure TOO_MANY_RULES =
             new Reply.Failure("ERR a user has at most " + RULES_MAX + " rules, and 64 KiB of them");

@@ -7,7 +7,9 @@ import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeysLoader;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.TablePart;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.FunctionLibraries.Library;
@@ -15,6 +17,7 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.engine.value.StringValue;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,8 +37,8 @@ public final class DatabaseCursor {
     private final int featureLevel;
     private final long keyCount;
     private final long memoryBytes;
-    private final long queueBytes;
-    private final int topics;
+    private final List<TablePart> withRows = new ArrayList<>();
+    private final List<String> exportWarnings = new ArrayList<>();
     private final List<Segment> segments;
     private final KeyspaceView times;
     private final List<Library> libraries;
@@ -49,16 +52,20 @@ public final class DatabaseCursor {
         this.state = state;
         this.index = state.appliedIndex();
         this.memoryBytes = state.memoryBytes(database);
-        this.queueBytes =
-                state.databases().hiddenBytes(database) - state.topics().memoryBytes(database);
-        this.topics = state.topics().totals(database).topics();
+        for (TablePart part : state.parts().withTables()) {
+            long rowBytes = state.keys().context().rows().bytesOf(part, database);
+            if (rowBytes > 0) {
+                withRows.add(part);
+            }
+            part.exportWarning(database, rowBytes).ifPresent(exportWarnings::add);
+        }
         this.segments = state.topics().segments(database);
         this.keyCount = state.databases().keyCount(database);
         this.featureLevel = state.featureLevel();
         long millis = state.epochMillis();
         GroupKeys none = new GroupKeys(0);
         none.aheadMillis(state.aheadMillis());
-        this.times = none.view(0, 0, millis, millis, 0);
+        this.times = NumberedView.forQuery(none, 0, 0, millis, millis, 0);
         this.ownership = state.ownerships().get(database);
         this.libraries = ownership != null && !ownership.servesAny()
                 ? List.of()
@@ -101,13 +108,14 @@ public final class DatabaseCursor {
         return keyCount;
     }
 
-    public boolean hasQueue() {
-        return queueBytes > 0;
+    /** Whether the captured state has rows of a part. */
+    public boolean hasRowsOf(Class<? extends TablePart> part) {
+        return withRows.stream().anyMatch(part::isInstance);
     }
 
-    /** The number of topics in the captured state. */
-    public int topics() {
-        return topics;
+    /** What an RDB file of the captured state lacks; see {@link TablePart#exportWarning}. */
+    public List<String> exportWarnings() {
+        return List.copyOf(exportWarnings);
     }
 
     public List<Segment> segments() {
@@ -175,6 +183,11 @@ public final class DatabaseCursor {
         } else {
             keys.visitTaken(times.nowMillis(), visitor);
         }
+    }
+
+    /** Visits only the captured hidden keys, with their values. */
+    public void visitHidden(BiConsumer<Bytes, Bytes> visitor) {
+        visitTaken((_, _, _, _) -> {}, visitor);
     }
 
     /** Ends the iteration, complete or not; needs the group's shared lock. */

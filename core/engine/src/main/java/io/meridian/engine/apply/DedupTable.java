@@ -36,7 +36,12 @@ final class DedupTable {
     /** The limit on stored reply bytes across all origins. */
     static final int BYTES_MAX = 64 << 20;
 
-    /** Far more than the event loops of all nodes; beyond this, the least recently seen origin is dropped. */
+    /**
+     * Limit (entries): Deduplication table | {ORIGINS_MAX} origins, {ORIGIN_BYTES_MAX} each, {BYTES_MAX} per group |
+     * The oldest replies of the database that has the most are dropped
+     *
+     * <p>Far more than the event loops of all nodes; beyond this, the least recently seen origin is dropped.
+     */
     static final int ORIGINS_MAX = 4096;
 
     /** Marks replies that were dropped. */

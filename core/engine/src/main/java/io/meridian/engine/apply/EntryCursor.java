@@ -177,11 +177,10 @@ public final class EntryCursor {
                         yield NONE;
                     }
                     case Section.Expire expire ->
-                        new Reply[] {Reply.Int.of(state.keys().expireUpTo(epochMillis, expire.limit()))};
+                        new Reply[] {Reply.Int.of(state.activeExpiry().run(epochMillis, expire.limit()))};
                     case Section.ExpireIn expire ->
                         new Reply[] {
-                            Reply.Int.of(
-                                    state.keys().activeExpiry().run(epochMillis, expire.limit(), expire.databases()))
+                            Reply.Int.of(state.activeExpiry().run(epochMillis, expire.limit(), expire.databases()))
                         };
                     case Section.Wake wake -> {
                         state.residency().expectWrite(wake.database());

@@ -21,12 +21,14 @@ import io.meridian.engine.entry.CorruptEntryException;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.NumberedKeyspace;
+import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.Savepoint;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.report.ScriptReport;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
-import io.meridian.engine.segment.SegmentKeyspace;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,7 +40,12 @@ final class Executor {
     /** How many bytes of each kind of script are still cached in an overdrawn database. */
     private static final long OVERDRAWN_SCRIPT_BYTES = 1 << 20;
 
-    /** The same when memory is full; enough for the scripts of any job queue library. */
+    /**
+     * Limit (transactions): Scripts cached while memory is full, or for {@code EVAL_RO} | {FULL_SCRIPT_BYTES} per
+     * database | The text is not cached, or replaces the oldest
+     *
+     * <p>That is enough for the scripts of any job queue library.
+     */
     private static final long FULL_SCRIPT_BYTES = 2 << 20;
 
     private static final Reply.Failure TOO_MUCH_WORK = Errors.execAborted(
@@ -130,7 +137,7 @@ final class Executor {
     }
 
     private KeyspaceView viewOf(int database, int number, EntryContext at) {
-        return keys.view(database, number, at.epochMillis(), at.epochMillis(), at.seed())
+        return NumberedView.forQuery(keys, database, number, at.epochMillis(), at.epochMillis(), at.seed())
                 .countedWith(keys.scriptWork());
     }
 
@@ -236,7 +243,7 @@ final class Executor {
         try {
             return switch (action) {
                 case Command.Mutation mutation ->
-                    mutation.on(keys.keyspace(database, number, at.epochMillis(), at.seed()), at);
+                    mutation.on(NumberedKeyspace.forMutation(keys, database, number, at.epochMillis(), at.seed()), at);
                 case Transaction transaction when exceedsStepLimit(transaction, database, at) -> TOO_MUCH_WORK;
                 case Command.Procedure procedure -> {
                     keys.isAtomic(true);
@@ -284,7 +291,7 @@ final class Executor {
         public ScriptCache scripts() {
             // Cached scripts take memory, whichever command caches them.
             keys.budget().fillsOnlyFreed(isFull);
-            ScriptCache texts = keys.auxiliary().scriptsToChange(database);
+            ScriptCache texts = keys.core().scripts().toChange(database);
             if (hasOverdrafts()) {
                 // There may be thousands of created databases, whose allowances together would fill the heap.
                 long overdrawnBytes = DatabaseIds.isCreated(database) ? 0 : OVERDRAWN_SCRIPT_BYTES;
@@ -358,17 +365,17 @@ final class Executor {
 
         @Override
         public ImportProgress progress() {
-            return keys.auxiliary().importProgress(database);
+            return keys.core().imports().of(database);
         }
 
         @Override
         public void progress(ImportProgress now) {
-            keys.auxiliary().importProgress(database, now);
+            keys.core().imports().put(database, now);
         }
 
         @Override
         public Reply replay(int number, Args line) {
-            keys.auxiliary().storage().imported(database, keys.wallSecond(at.epochMillis()));
+            keys.core().storage().imported(database, keys.wallSecond(at.epochMillis()));
             keys.suspendsExpiry(true);
             try {
                 return replayed(number, line);
@@ -378,16 +385,16 @@ final class Executor {
         }
 
         @Override
-        public Reply restoreHidden(Function<SegmentKeyspace, Reply> change) {
+        public Reply restoreHidden(Function<HiddenKeyspace, Reply> change) {
             if (isFull) {
                 return Errors.OUT_OF_MEMORY;
             }
-            keys.auxiliary().storage().imported(database, keys.wallSecond(at.epochMillis()));
+            keys.core().storage().imported(database, keys.wallSecond(at.epochMillis()));
             // Only a command for which expiry is suspended passes the restore's lock.
             keys.suspendsExpiry(true);
             try {
-                return change.apply(
-                        keys.keyspace(database, 0, at.epochMillis(), at.seed()).hiddenKeys());
+                return change.apply(NumberedKeyspace.forMutation(keys, database, 0, at.epochMillis(), at.seed())
+                        .hiddenKeys());
             } catch (CommandException refused) {
                 if (keys.featureLevel() < FeatureLevels.LEVEL_4) {
                     throw refused;
@@ -433,7 +440,7 @@ final class Executor {
             Savepoint savepoint = keys.savepoint();
             // Such a command loads or removes scripts. One that EVAL has cached may stay.
             if (savepoint != null && spec.family() == Family.SCRIPTING && !spec.has(Flag.RUNS_COMMANDS)) {
-                savepoint.beforeChange(Savepoint.Auxiliary.SCRIPTS);
+                savepoint.beforeChange(keys.core().scripts());
             }
             keys.effects().event(spec.event());
             EntryContext own = new EntryContext(at.index(), at.epochMillis(), at.draw(writes++));

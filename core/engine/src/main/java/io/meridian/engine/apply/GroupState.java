@@ -11,6 +11,7 @@ import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.MetadataDocument;
+import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.AccessClock;
@@ -20,7 +21,6 @@ import io.meridian.engine.eviction.Victims;
 import io.meridian.engine.keyspace.ActiveExpiry;
 import io.meridian.engine.keyspace.Databases;
 import io.meridian.engine.keyspace.GroupKeys;
-import io.meridian.engine.keyspace.GroupTopics;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.NumberedKeyspace;
 import io.meridian.engine.keyspace.NumberedView;
@@ -29,9 +29,12 @@ import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.notify.Effects;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.Parts;
+import io.meridian.engine.part.TablePart;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
-import io.meridian.engine.usage.MeteredKeyspace;
+import io.meridian.engine.topic.GroupTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -65,7 +68,7 @@ public final class GroupState {
     /** Creates an empty state, which stays empty until the group's genesis entry is applied. */
     public GroupState(CommandTable commands) {
         this.commands = commands;
-        this.keys = new GroupKeys(0);
+        this.keys = new GroupKeys(0, commands.parts());
         this.keys.featureLevel(FeatureLevels.BASE);
         this.items = new Items(commands, keys);
     }
@@ -101,7 +104,7 @@ public final class GroupState {
 
     /** The number of the last {@link Section.Epoch}; 0 if there was none since the genesis entry. */
     public long epoch() {
-        return keys.auxiliary().leaderEpochs().groupEpoch();
+        return keys.context().leaderEpochs().groupEpoch();
     }
 
     /**
@@ -109,10 +112,10 @@ public final class GroupState {
      * data. The next genesis entry assigns the new incarnation. Calling it again changes nothing.
      */
     public void resetForRestore() {
-        keys.auxiliary().metadata(MetadataDocument.NONE);
+        keys.core().metadata().replace(MetadataDocument.NONE);
         // A second call must not roll back an ownership that was contested after the first.
         if (incarnation != 0) {
-            keys.auxiliary().ownerships().rollBackMoves();
+            keys.context().ownerships().rollBackMoves();
         }
         incarnation = 0;
     }
@@ -126,8 +129,15 @@ public final class GroupState {
      * Changes a database's hidden keys in a restored state that no other thread uses. It wakes the database, and passes
      * the lock of any restore into it. Replicas that make the same calls reach the same state.
      */
-    public <T> T changeRestored(int database, Function<MeteredKeyspace, T> change) {
+    public <T> T changeRestored(int database, Function<HiddenKeyspace, T> change) {
         return changeKeyspace(database, keyspace -> change.apply(keyspace.hiddenKeys()));
+    }
+
+    /** After {@link #resetForRestore}: see {@link Parts#afterRestore} and {@link #changeRestored}. */
+    public boolean adaptRestored(int database) {
+        boolean isLoading = keys.context().restoreLocks().of(database).stage() == RestoreLock.Stage.LOADING;
+        TablePart.Restore restore = isLoading ? TablePart.Restore.GROUP_WITH_SOME_ROWS : TablePart.Restore.GROUP;
+        return changeRestored(database, hidden -> keys.parts().afterRestore(hidden, restore));
     }
 
     private <T> T changeKeyspace(int database, Function<NumberedKeyspace, T> change) {
@@ -136,7 +146,7 @@ public final class GroupState {
         keys.residency().enter(database, true);
         keys.suspendsExpiry(true);
         try {
-            return change.apply(keys.keyspace(database, 0, epochMillis, appliedIndex));
+            return change.apply(NumberedKeyspace.forMutation(keys, database, 0, epochMillis, appliedIndex));
         } finally {
             keys.suspendsExpiry(false);
             keys.residency().leave();
@@ -151,17 +161,17 @@ public final class GroupState {
 
     /** The cluster metadata, if this is the metadata group. */
     public MetadataDocument metadata() {
-        return keys.auxiliary().metadata();
+        return keys.core().metadata().document();
     }
 
     /** An immutable map of each database's user changes, by database id. Needs the exclusive lock. */
     public Map<Integer, AclUsers> users() {
-        return keys.auxiliary().frozenUsers();
+        return keys.core().users().immutableCopy();
     }
 
     /** An immutable map of the group's key ownership for each database that has moved, by database id. */
     public Map<Integer, KeyOwnership> ownerships() {
-        return keys.auxiliary().ownerships().all();
+        return keys.context().ownerships().all();
     }
 
     /** See {@link GroupKeys#size(int)}. */
@@ -169,9 +179,9 @@ public final class GroupState {
         return keys.size(database);
     }
 
-    /** See {@link io.meridian.engine.keyspace.OutboundKeys.Tracker#begin}; needs the shared lock. */
+    /** See {@link OutboundKeys#begin}; needs the shared lock. */
     public OutboundKeys beginOutboundKeys(int database, Layout from, Layout to, String target) {
-        return keys.outboundKeys().begin(database, from, to, target, epoch());
+        return OutboundKeys.begin(keys, database, from, to, target);
     }
 
     /** The index of the last completely applied entry; initially 0. */
@@ -197,7 +207,8 @@ public final class GroupState {
      */
     public NumberedView view(int database, int number, long nowMillis, long seed) {
         long now = Math.max(nowMillis, epochMillis);
-        return keys.view(database, number, now, Math.max(epochMillis, now - EXPIRY_GRACE_MILLIS), seed)
+        return NumberedView.forQuery(
+                        keys, database, number, now, Math.max(epochMillis, now - EXPIRY_GRACE_MILLIS), seed)
                 .withAccessStats();
     }
 
@@ -206,7 +217,7 @@ public final class GroupState {
      * still be in flight and keep the key alive.
      */
     public NumberedView strictView(int database, int number, long nowMillis, long seed) {
-        return keys.view(database, number, Math.max(nowMillis, epochMillis), epochMillis, seed)
+        return NumberedView.forQuery(keys, database, number, Math.max(nowMillis, epochMillis), epochMillis, seed)
                 .withAccessStats();
     }
 
@@ -217,12 +228,13 @@ public final class GroupState {
 
     /** The same, with the time of an earlier entry as the one that confirms expiry. */
     public NumberedView view(int database, int number, ReadContext context, long entryMillis) {
-        return keys.view(database, number, entryMillis, context).withAccessStats();
+        return NumberedView.forQuery(keys, database, number, entryMillis, context)
+                .withAccessStats();
     }
 
     /** Creates a keyspace for one mutation outside any entry, for command tests. */
     public Keyspace keyspace(int database, int number, EntryContext at) {
-        return keys.keyspace(database, number, at.epochMillis(), at.seed());
+        return NumberedKeyspace.forMutation(keys, database, number, at.epochMillis(), at.seed());
     }
 
     /** The effects of applied entries, for this node's clients. */
@@ -248,7 +260,7 @@ public final class GroupState {
      * does.
      */
     public long earliestExpiry() {
-        return keys.earliestExpiry();
+        return activeExpiry().nextDueMillis();
     }
 
     /** The number of keys in all databases. */
@@ -283,7 +295,12 @@ public final class GroupState {
 
     /** The segments that the databases name, and their other figures about topics. */
     public GroupTopics topics() {
-        return keys.databases().topics();
+        return keys.parts().get(GroupTopics.class);
+    }
+
+    /** Every kind of state that the group's databases have besides their clients' keys. */
+    public Parts parts() {
+        return keys.parts();
     }
 
     /** Which databases are in memory on this replica. */
@@ -297,7 +314,7 @@ public final class GroupState {
     }
 
     public ActiveExpiry activeExpiry() {
-        return keys.activeExpiry();
+        return new ActiveExpiry(keys);
     }
 
     /** This node's clock for LRU and LFU statistics. */
@@ -392,7 +409,7 @@ public final class GroupState {
                 keys.beginSnapshot(),
                 header,
                 recentReplies.frozen(),
-                keys.auxiliary().frozen());
+                keys.parts().frozen());
         openCursor = cursor;
         return cursor;
     }
@@ -408,7 +425,7 @@ public final class GroupState {
                 keys.beginSnapshot(id -> id == database),
                 new ByteWriter(0),
                 new DedupTable(),
-                keys.auxiliary().frozen(database));
+                keys.parts().frozen(database));
         openCursor = cursor;
         return cursor;
     }
@@ -463,7 +480,7 @@ public final class GroupState {
         keys.readFrom(in);
         long keyCount = in.varint();
         recentReplies = DedupTable.readFrom(in);
-        keys.auxiliary().readFrom(in);
+        keys.parts().readFrom(in);
         return keyCount;
     }
 
@@ -498,15 +515,16 @@ public final class GroupState {
         }
         if (featureLevel() < FeatureLevels.LEVEL_4 && to >= FeatureLevels.LEVEL_4) {
             // The group may continue from a state before the upgrade. A snapshot's ownerships are loaded later.
-            startTermsOfUsers();
+            keys.core().users().startTerms(keys.wallSecond(epochMillis));
         }
         keys.featureLevel(Math.max(featureLevel(), to));
     }
 
     void storeMetadata(Section.Metadata section) {
         if (section.version() > metadata().version()) {
-            keys.auxiliary()
-                    .metadata(new MetadataDocument(
+            keys.core()
+                    .metadata()
+                    .replace(new MetadataDocument(
                             section.version(), section.bytes().copy()));
         }
     }
@@ -518,7 +536,7 @@ public final class GroupState {
             incarnation = newIncarnation;
             int reached = featureLevel();
             GroupKeys earlier = keys;
-            keys = new GroupKeys(newSeed);
+            keys = new GroupKeys(newSeed, commands.parts());
             keys.takeOver(earlier);
             keys.featureLevel(reached);
             items = new Items(commands, keys);
@@ -536,20 +554,7 @@ public final class GroupState {
     }
 
     private void raiseEpochs(long groupEpoch) {
-        if (featureLevel() >= FeatureLevels.LEVEL_3) {
-            keys.auxiliary().leaderEpochs().raiseAll(groupEpoch, keys.wallSecond(epochMillis));
-        }
-        if (featureLevel() >= FeatureLevels.LEVEL_4) {
-            startTermsOfUsers();
-        }
-    }
-
-    private void startTermsOfUsers() {
-        keys.auxiliary().ownerships().all().forEach((database, ownership) -> {
-            if (ownership.sharesUsers()) {
-                keys.auxiliary().usersToChange(database).startTerm(keys.wallSecond(epochMillis));
-            }
-        });
+        keys.parts().all().forEach(part -> part.groupHistoryChanged(groupEpoch, keys.wallSecond(epochMillis)));
     }
 
     GroupKeys keys() {

@@ -29,9 +29,12 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyPrefetcher;
 import io.meridian.engine.keyspace.Residency;
+import io.meridian.engine.queue.QueuePart;
+import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.report.ScriptReport;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.topic.redis.FeedWriter;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,7 @@ final class Items {
     private final Executor executor;
     private final Rehearsal rehearsal;
     private final FeedWriter feeds;
+    private final List<Publication.Result> published;
     private final KeyPrefetcher prefetcher;
     // Both are reused for every item, to avoid allocation.
     private final ItemReader reader = new ItemReader();
@@ -61,7 +65,8 @@ final class Items {
         this.executor = new Executor(commands, keys);
         this.rehearsal = new Rehearsal(commands, keys);
         this.feeds = new FeedWriter(commands, keys);
-        this.prefetcher = keys.prefetcher();
+        this.published = keys.parts().get(QueuePart.class).published();
+        this.prefetcher = new KeyPrefetcher(keys);
     }
 
     /**
@@ -132,15 +137,15 @@ final class Items {
                         && !residency.isBeingReplaced(database)
                         && KeyNeeds.needsKeys(item, commands));
         keys.beginItem(database);
-        boolean isRestoring = keys.auxiliary().restoreLocks().isHeld(database);
+        boolean isRestoring = keys.context().restoreLocks().isHeld(database);
         if (isRestoring) {
             // Only the node's limit applies. The database's own was checked before its keys were removed.
             keys.budget().beginItem(OpenDatabases.SYSTEM_ID);
         }
         long unitsBefore = keys.workUnits();
         boolean isFull = keys.budget().isExhausted();
-        Reply refusal = keys.auxiliary().databases().isWritable(database) ? null : refusalOf(item, database);
-        if (refusal == null && keys.auxiliary().databases().isRotatedSince(database, reader.tokenGeneration())) {
+        Reply refusal = keys.context().databases().isWritable(database) ? null : refusalOf(item, database);
+        if (refusal == null && keys.context().databases().isRotatedSince(database, reader.tokenGeneration())) {
             refusal = Errors.TOKEN_ROTATED;
         }
         Caller caller = reader.caller();
@@ -165,25 +170,25 @@ final class Items {
         keys.scriptWork().chargeUnits(keys.workUnits() - unitsBefore);
         keys.scriptWork().endItem();
         if (outcomes != null) {
-            outcomes.endItem(reply, keys.published());
+            outcomes.endItem(reply, published);
         }
-        keys.published().clear();
+        published.clear();
         return reply;
     }
 
     private @Nullable Reply refusalOf(Caller caller, ItemReader.Content item, int database) {
-        if (caller.hasMissedChangeOf(keys.auxiliary().databases().find(database))) {
+        if (caller.hasMissedChangeOf(keys.context().databases().find(database))) {
             return Errors.ACCESS_CHANGED;
         }
-        AclUsers users = keys.auxiliary().users(database);
+        AclUsers users = keys.core().users().of(database);
         return caller.isSubjectTo(users, keys.databases().isMain(database))
                 ? caller.refusal(users, commands, item)
                 : null;
     }
 
     private boolean isRestoredSince(int database) {
-        long restoreId = keys.auxiliary().restoreLocks().of(database).id();
-        long importId = keys.auxiliary().importProgress(database).id();
+        long restoreId = keys.context().restoreLocks().of(database).id();
+        long importId = keys.core().imports().of(database).id();
         return reader.restoreStamp() != Provenance.restoreStampOf(restoreId, importId);
     }
 
@@ -211,7 +216,7 @@ final class Items {
 
     /** The error for an item whose database is dropped or not open; null if it may run all the same. */
     private @Nullable Reply refusalOf(ItemReader.Content item, int database) {
-        if (keys.auxiliary().databases().isDropped(database)) {
+        if (keys.context().databases().isDropped(database)) {
             return Errors.DATABASE_DELETED;
         }
         if (item instanceof ItemReader.Line line
@@ -245,7 +250,7 @@ final class Items {
             return ScriptBudget.EXHAUSTED;
         }
         Reply refusal = rehearsal.refusalOf(transaction, database, at);
-        keys.published().clear(); // the rehearsal has undone its messages
+        published.clear(); // the rehearsal has undone its messages
         if (refusal != null) {
             return refusal;
         }
@@ -298,7 +303,7 @@ final class Items {
 
     /** The reply for a known idempotency key, or an error if the table is full; null for a new request that may run. */
     private @Nullable Reply replyToRetry(Transaction.IdempotencyKey request, int database, EntryContext at) {
-        IdempotencyTable table = keys.auxiliary().idempotencyTableToChange(database);
+        IdempotencyTable table = keys.core().idempotencyKeys().toChange(database);
         IdempotencyTable.Request known = table.find(request.key(), at.epochMillis(), request.memoryBytesMax())
                 .orElse(null);
         if (known == null) {
@@ -321,8 +326,9 @@ final class Items {
         if (isShort) {
             ReplyCodec.write(scratch, reply);
         }
-        keys.auxiliary()
-                .idempotencyTableToChange(database)
+        keys.core()
+                .idempotencyKeys()
+                .toChange(database)
                 .keep(
                         request.key(),
                         new IdempotencyTable.Request(request.content(), at.epochMillis()),

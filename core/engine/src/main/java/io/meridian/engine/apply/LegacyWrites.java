@@ -13,9 +13,11 @@ import io.meridian.engine.entry.CorruptEntryException;
 import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.keyspace.Flushes;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.LegacyKeys;
+import io.meridian.engine.keyspace.NumberedKeyspace;
 import io.meridian.engine.value.FieldStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +60,7 @@ final class LegacyWrites {
             dedup.markLegacy();
         } else if (dedup.isLegacy()) {
             dedup.forgetLegacy();
-            state.keys().flushes().forgetAll();
+            new Flushes(state.keys()).forgetAll();
         }
     }
 
@@ -144,7 +146,7 @@ final class LegacyWrites {
     }
 
     private Keyspace keyspace(int database, int number, EntryContext at) {
-        return state.keys().keyspace(database, number, epochMillis, at.seed());
+        return NumberedKeyspace.forMutation(state.keys(), database, number, epochMillis, at.seed());
     }
 
     /** Parses a command as 8ceb6ca did, into mutations that together reproduce its effect. */

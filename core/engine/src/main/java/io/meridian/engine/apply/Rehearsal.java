@@ -11,6 +11,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.NumberedKeyspace;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,15 @@ import org.jspecify.annotations.Nullable;
  * can be rejected before it has changed anything.
  */
 final class Rehearsal {
-    /** About 2,500 small messages, or 32 MiB of large ones. Changing it needs a feature level. */
+    /**
+     * Limit (messages): Messages published by one transaction | {WORK_UNITS_MAX} work units: about 2,500 small
+     * messages, or about 32 MiB of large ones | {@code EXECABORT}
+     *
+     * <p>Limit (feeds): Records of one transaction | {WORK_UNITS_MAX} work units: at least a thousand small records, or
+     * about 32 MiB of large ones | {@code EXECABORT}
+     *
+     * <p>Changing it needs a feature level.
+     */
     private static final long WORK_UNITS_MAX = 1 << 19;
 
     private static final Reply.Failure TOO_MUCH_WORK =
@@ -48,7 +57,8 @@ final class Rehearsal {
                         && write.spec().has(Flag.ESSENTIAL)) {
                     Command.Essential action =
                             (Command.Essential) write.parser().parseAgain(queued.args());
-                    undoes.add(action.rehearse(keys.keyspace(database, queued.number(), at.epochMillis(), at.seed())));
+                    undoes.add(action.rehearse(NumberedKeyspace.forMutation(
+                            keys, database, queued.number(), at.epochMillis(), at.seed())));
                     if (keys.workUnits() - unitsBefore > WORK_UNITS_MAX) {
                         return TOO_MUCH_WORK;
                     }

@@ -17,8 +17,10 @@ import io.meridian.engine.script.ScriptBudget;
  */
 public final class ReplyBudget {
     /**
-     * The budget of a transaction or a batch's reads: one maximum-size string, which also fits into one message between
-     * nodes.
+     * Limit (transactions): Transaction: replies; also those to the reads of one batch | {BYTES_MAX}, not counting the
+     * largest | {@code EXECABORT} for a transaction that writes; otherwise the read is refused
+     *
+     * <p>That is one maximum-size string, which also fits into one message between nodes.
      */
     static final int BYTES_MAX = 64 << 20;
 
@@ -33,14 +35,22 @@ public final class ReplyBudget {
 
     private static final int SPENT_LEFT = -1;
 
-    /** The error for a read that exceeded the budget, or was skipped because the budget was spent. */
+    /**
+     * The error for a read that exceeded the budget, or was skipped because the budget was spent.
+     *
+     * @apiNote Reads in a transaction, or right after a pipelined write, share this budget, also with other clients.
+     *     Once it is spent, even small reads fail. Retry the read on its own.
+     */
     public static final Reply.Failure SPENT = new Reply.Failure(
             "ERR the replies of these commands take more than 64 MiB together: ask for less at a time");
 
     /**
-     * The budget of an entry's writes, which is larger than a transaction's because many clients share an entry. Most
-     * replies only point into the keyspace, but alternating GETEX and SETRANGE on a large string leaves a full copy in
-     * each reply.
+     * Limit (entries): Replies to the writes of one entry | {ENTRY_BYTES_MAX}, not counting the largest |
+     * {@code UNKNOWN applied, but …}
+     *
+     * <p>The budget of an entry's writes, which is larger than a transaction's because many clients share an entry.
+     * Most replies only point into the keyspace, but alternating GETEX and SETRANGE on a large string leaves a full
+     * copy in each reply.
      */
     private static final int ENTRY_BYTES_MAX = 256 << 20;
 

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * run      = block(kind, start) block(4, more)*        content of any length, split wherever a block is full
  * block    = kind:u8 length:i32 crc:i32 content        crc = CRC32C of kind, length and content
  * header   = level:varint introducedIn:bytes index:varint epochMillis:i64 initialized:u8 seed:i64 incarnation:i64
- *            version:varint aheadMillis:varint removals keys:varint replies auxiliary      see AuxiliaryState
+ *            version:varint aheadMillis:varint removals keys:varint replies auxiliary      see Parts
  * end      = keys:varint blocks:varint total:i32       total = CRC32C of "MERIDSNP", version,
  *                                                        and the headers of all earlier blocks
  * </pre>

@@ -8,8 +8,8 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
-import io.meridian.engine.keyspace.AuxiliaryState;
 import io.meridian.engine.keyspace.KeysLoader;
+import io.meridian.engine.part.Parts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -96,14 +96,14 @@ public final class SnapshotReader {
     }
 
     /**
-     * Reads only which databases have anything in a snapshot; see {@link AuxiliaryState#databaseIds}. Empty below
+     * Reads only which databases have anything in a snapshot; see {@link Parts#databaseIds}. Empty below
      * feature level 3, where only the keys would tell.
      */
     public static Optional<IntStream> databaseIds(InputStream in, CommandTable commands) throws IOException {
         GroupState state = header(in, commands);
         return state.featureLevel() < FeatureLevels.LEVEL_3
                 ? Optional.empty()
-                : Optional.of(state.keys().auxiliary().databaseIds());
+                : Optional.of(state.keys().parts().databaseIds());
     }
 
     /** Reads the header and the stubs; returns the number of keys in all databases. */

@@ -18,6 +18,10 @@ import java.util.TreeMap;
 /**
  * Predicts the work units of a transaction's writes from the sizes of their keys, so that a created database's
  * oversized transaction is rejected before it has cost its group any time. Changing the estimate needs a feature level.
+ *
+ * <p>Limit (transactions): Transaction: writes, in a created database | [The work of one
+ * script](../concepts/isolation.md#transactions), at least {ScriptBudget.WORK_MIN} steps | {@code EXECABORT} if the
+ * estimate exceeds it
  */
 final class TransactionEstimate {
     /** The work units of any command: it takes about a microsecond. */

@@ -37,7 +37,11 @@ public record Blocking(
         Optional<StartPosition> startPosition,
         boolean isTriedFirst,
         FromAppended fromAppended) {
-    /** Bounded because each key is watched for as long as its client is blocked. */
+    /**
+     * Limit (commands): Keys of a blocking command | {KEYS_MAX} | The command is refused
+     *
+     * <p>Bounded because each key is watched for as long as its client is blocked.
+     */
     private static final int KEYS_MAX = 1024;
 
     /** The parser for a command that never blocks. */

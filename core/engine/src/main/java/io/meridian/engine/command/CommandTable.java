@@ -10,6 +10,7 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.Rights;
+import io.meridian.engine.part.DatabasePart;
 import io.meridian.engine.value.ValueTypes;
 import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodHandles;
@@ -45,6 +46,7 @@ public final class CommandTable {
     private final List<Command> commands;
     private final FeatureLevels levels;
     private final ValueTypes values;
+    private final List<DatabasePart.Factory> parts;
     // Open addressing on the upper-cased name, at most a quarter full: a lookup is one hash and about one comparison.
     private final @Nullable Command[] slots;
     private final byte[][] names;
@@ -52,7 +54,8 @@ public final class CommandTable {
     private final long[] heads;
 
     /** Rejects duplicate names, a subcommand without its container, and an unknown feature level. */
-    public CommandTable(List<Command> rows, FeatureLevels levels, ValueTypes values) {
+    public CommandTable(List<Command> rows, FeatureLevels levels, ValueTypes values, List<DatabasePart.Factory> parts) {
+        this.parts = List.copyOf(parts);
         this.commands = numbered(rows);
         this.levels = levels;
         this.values = values;
@@ -99,6 +102,11 @@ public final class CommandTable {
             throw new IllegalArgumentException("no container command for the subcommands of " + containers);
         }
         return List.copyOf(commands);
+    }
+
+    /** The parts that these commands need besides those that every group has. */
+    public List<DatabasePart.Factory> parts() {
+        return parts;
     }
 
     public List<Command> commands() {

@@ -6,8 +6,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.script.ScriptCache;
-import io.meridian.engine.segment.SegmentKeyspace;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -120,7 +120,7 @@ public interface Execution {
         Reply replay(int number, Args line);
 
         /** Changes the hidden keys for a restore, and returns that reply or an error. Never offer this to clients. */
-        Reply restoreHidden(Function<SegmentKeyspace, Reply> change);
+        Reply restoreHidden(Function<HiddenKeyspace, Reply> change);
 
         /** The same for the keys and functions that a restore stages beside the database's own. */
         Importing staging();

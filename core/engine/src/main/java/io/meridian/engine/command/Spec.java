@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** The static properties of a command: one row of the command table. */
 public final class Spec {
     /**
-     * The upper bound for any node's limit on key and channel length. Scripts are checked against this constant,
+     * Limit (commands): Key or channel name in a command that a script calls | {NAME_BYTES_MAX} | The command is
+     * refused
+     *
+     * <p>The upper bound for any node's limit on key and channel length. Scripts are checked against this constant,
      * because their outcome must not depend on one node's setting.
      */
     public static final int NAME_BYTES_MAX = 1 << 20;

@@ -13,8 +13,18 @@ public record AuxiliaryLimits(long scriptBytes, long userBytes, long nonceBytes,
     public static final AuxiliaryLimits NONE =
             new AuxiliaryLimits(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
+    /**
+     * Limit (memory): A created database's [scripts, functions, users and
+     * signatures](../concepts/isolation.md#memory-besides-keys) | 1/{DIVISOR} of its memory limit each; at most
+     * {SCRIPT_BYTES_MAX} for each kind of script, and {USER_BYTES_MAX} for users | As beyond their other limits
+     */
     private static final int DIVISOR = 16;
+    /**
+     * Limit (memory): A created database's subscriber counts, per node | 1/{SUBSCRIBERS_DIVISOR} of its memory limit |
+     * As beyond their other limits
+     */
     private static final int SUBSCRIBERS_DIVISOR = 64;
+
     private static final long SCRIPT_BYTES_MAX = 4 << 20;
     private static final long USER_BYTES_MAX = 1 << 20;
 

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * nothing, and packed into one array, because thousands of idle databases each have one.
  */
 public final class DayTable {
-    /** Three months of history are kept. */
+    /** Limit (diagnostics): Usage: daily history | {DAYS_MAX} days per database | The oldest days are dropped */
     public static final int DAYS_MAX = 92;
 
     private final int columns;

@@ -23,7 +23,10 @@ public final class IdempotencyTable {
     /** This many of the newest keys are kept regardless of age, if memory allows. */
     static final int KEYS_MIN = 100_000;
 
-    /** The maximum number of keys; beyond it, new requests with an idempotency key are rejected. */
+    /**
+     * Limit (commands): Idempotency keys | {KEYS_MAX} per database, within 1/{MEMORY_DIVISOR} of its
+     * {@code maxmemory} | The oldest are dropped. If those are younger than {AGE_MILLIS_MIN}, new ones are refused
+     */
     static final int KEYS_MAX = 1_000_000;
 
     /** How long the remaining keys are kept. */
@@ -32,7 +35,11 @@ public final class IdempotencyTable {
     /** How long keys are kept when the table is full. */
     static final long AGE_MILLIS_MIN = TimeUnit.HOURS.toMillis(1);
 
-    /** A longer reply is dropped; only its key is kept. */
+    /**
+     * Limit (commands): Idempotency keys' stored responses | {REPLY_BYTES_MAX} each; {BYTES_MAX} per database, or
+     * 1/{REPLIES_DIVISOR} of its {@code maxmemory} | For longer and older ones, only the fact that they were applied is
+     * kept
+     */
     public static final int REPLY_BYTES_MAX = 64 << 10;
 
     /** The maximum total size of replies; beyond it the oldest replies are dropped, but their keys are kept. */

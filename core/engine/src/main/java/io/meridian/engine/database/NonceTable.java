@@ -26,7 +26,13 @@ public final class NonceTable {
     /** How far a signature's creation time may be ahead of a node's clock. */
     public static final long AHEAD_SECONDS = 10;
 
-    /** Enough for 1,600 requests a second with the whole window, and for 9,000 with the shortest. */
+    /**
+     * Limit (clients): Recorded signatures of [signed requests](../operations/security.md#cost-and-limits) |
+     * {SIGNATURES_MAX} per database, for up to {WINDOW_SECONDS * 2} | Those older than {FULL_WINDOW_SECONDS} are
+     * dropped, and their seconds refused; then 429
+     *
+     * <p>Enough for 1,600 requests a second with the whole window, and for 9,000 with the shortest.
+     */
     static final int SIGNATURES_MAX = 100_000;
 
     /** A full table drops signatures early, down to this age. */

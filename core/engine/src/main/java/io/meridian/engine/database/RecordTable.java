@@ -28,13 +28,21 @@ public final class RecordTable {
     /** The expected revision of a key that must not exist. */
     public static final long ABSENT = 0;
 
-    /** The limit for all records together, because every node keeps a copy. Changing it needs a feature level. */
+    /**
+     * Limit (catalog): All records | {BYTES_MAX} | A change that adds to them is refused, unless it deletes a database
+     * or rotates tokens
+     *
+     * <p>Every node keeps a copy. Changing it needs a feature level.
+     */
     public static final long BYTES_MAX = 128L << 20;
 
     /** The pseudo-key that is reported for each change; see {@code Effects.catalogChanged}. */
     public static final Bytes CHANGED = Bytes.of("records");
 
-    /** A follower that has missed more deletions than this fetches all records again. */
+    /**
+     * Limit (catalog): Deletions of records that the metadata group remembers | {TOMBSTONES_MAX} | A node that has
+     * missed more fetches all records, {RecordFollower.PAGE_BYTES} at a time
+     */
     static final int TOMBSTONES_MAX = 4_096;
 
     private static final int ENTRY_BYTES = 200;

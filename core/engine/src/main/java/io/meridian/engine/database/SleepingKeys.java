@@ -7,14 +7,12 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.Digest;
-import io.meridian.engine.codec.Codec;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.HiddenKeyspace;
-import io.meridian.engine.segment.Segment;
-import io.meridian.engine.topic.model.TopicSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -26,10 +24,13 @@ import java.util.regex.Pattern;
  */
 public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden hidden, List<Counts> numbered) {
     private static final Pattern FILE_NAME = Pattern.compile("db-[0-9]{1,9}-[0-9a-f]{32}");
-    private static final Codec<TopicSummary> TOPICS = Codec.of(TopicSummary.class);
+
+    /** The tag of the one summary that may be stored without its tag, because it is older than the others. */
+    private static final int IMPLIED_TAG = 128;
 
     public SleepingKeys {
         numbered = List.copyOf(numbered);
+        hidden = hasHiddenKeys(numbered) ? hidden : Hidden.NONE;
     }
 
     /**
@@ -43,13 +44,60 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
      */
     public record Counts(int number, long size, long bytes, long expiring, long fieldExpiring, long meanExpiry) {}
 
+    /** What the part whose tables start at a tag says about its rows. The content is not empty. */
+    public record Summary(int firstTag, Bytes content) {}
+
     /**
      * What must be known of the hidden keys without waking the database.
      *
      * @param secrets the value of {@link HiddenKeyspace#SECRETS}; empty if there is none
+     * @param summaries in ascending order of tag
      */
-    public record Hidden(long firstAlarm, Bytes secrets, TopicSummary topics) {
-        public static final Hidden NONE = new Hidden(Alarms.NEVER, Bytes.EMPTY, TopicSummary.NONE);
+    public record Hidden(long firstAlarm, Bytes secrets, List<Summary> summaries) {
+        public static final Hidden NONE = new Hidden(Alarms.NEVER, Bytes.EMPTY, List.of());
+
+        public Hidden {
+            summaries = List.copyOf(summaries);
+        }
+
+        /** Empty if the part has none. */
+        public Bytes summaryOf(int firstTag) {
+            for (Summary summary : summaries) {
+                if (summary.firstTag == firstTag) {
+                    return summary.content;
+                }
+            }
+            return Bytes.EMPTY;
+        }
+
+        private void writeTo(ByteWriter out) {
+            out.i64(firstAlarm);
+            out.bytes(secrets);
+            if (summaries.size() == 1 && summaries.getFirst().firstTag == IMPLIED_TAG) {
+                out.bytes(summaryOf(IMPLIED_TAG));
+                return;
+            }
+            out.bytes(Bytes.EMPTY);
+            out.varint(summaries.size());
+            for (Summary summary : summaries) {
+                out.u8(summary.firstTag);
+                out.bytes(summary.content);
+            }
+        }
+
+        private static Hidden readFrom(ByteReader in) {
+            long firstAlarm = in.i64();
+            Bytes secrets = in.bytes().copy();
+            Bytes only = in.bytes();
+            if (!only.isEmpty()) {
+                return new Hidden(firstAlarm, secrets, List.of(new Summary(IMPLIED_TAG, only.copy())));
+            }
+            List<Summary> summaries = new ArrayList<>();
+            for (int left = in.count(); left > 0; left--) {
+                summaries.add(new Summary(in.u8(), in.bytes().copy()));
+            }
+            return new Hidden(firstAlarm, secrets, summaries);
+        }
 
         @Override
         public String toString() {
@@ -57,15 +105,13 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
         }
     }
 
-    /** This stub with another list of segments, which is its only part that can be large. */
-    public SleepingKeys withSegments(List<Segment> segments) {
-        Hidden changed = new Hidden(hidden.firstAlarm, hidden.secrets, hidden.topics.withSegments(segments));
-        return new SleepingKeys(database, digest, firstExpiry, changed, numbered);
-    }
-
-    /** Whether two stubs are equal but for their segments, which a peer's request leaves out. */
-    public boolean standsForSameKeys(SleepingKeys other) {
-        return withSegments(List.of()).equals(other.withSegments(List.of()));
+    /** This stub with a changed summary of one part, if it has that summary. */
+    public SleepingKeys withSummary(int firstTag, UnaryOperator<Bytes> change) {
+        List<Summary> summaries = hidden.summaries.stream()
+                .map(old -> old.firstTag == firstTag ? new Summary(firstTag, change.apply(old.content)) : old)
+                .toList();
+        return new SleepingKeys(
+                database, digest, firstExpiry, new Hidden(hidden.firstAlarm, hidden.secrets, summaries), numbered);
     }
 
     public Counts countsOf(int number) {
@@ -116,7 +162,9 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
      * <pre>
      * stub   = database:varint digest:i64 i64 firstExpiry:i64 count:varint counts* [hidden]
      * counts = number:u8 size:varint bytes:varint expiring:varint fieldExpiring:varint meanExpiry:i64
-     * hidden = firstAlarm:i64 secrets:bytes topics:bytes      only if the counts include the hidden keyspace
+     * hidden = firstAlarm:i64 secrets:bytes parts             only if the counts include the hidden keyspace
+     * parts  = summary:bytes                                  if there is exactly one, and it has the tag 128
+     *        | 0 count:varint (tag:u8 summary:bytes)*         otherwise; version 0.3.0 cannot read this
      * </pre>
      */
     public void writeTo(ByteWriter out) {
@@ -134,9 +182,7 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
             out.i64(counts.meanExpiry);
         }
         if (hasHiddenKeys(numbered)) {
-            out.i64(hidden.firstAlarm);
-            out.bytes(hidden.secrets);
-            out.bytes(TOPICS.encode(hidden.topics));
+            hidden.writeTo(out);
         }
     }
 
@@ -155,9 +201,7 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
         for (int left = in.count(); left > 0; left--) {
             numbered.add(new Counts(in.u8(), in.varint(), in.varint(), in.varint(), in.varint(), in.i64()));
         }
-        Hidden hidden = hasHiddenKeys(numbered)
-                ? new Hidden(in.i64(), in.bytes().copy(), TOPICS.decode(in.bytes()))
-                : Hidden.NONE;
+        Hidden hidden = hasHiddenKeys(numbered) ? Hidden.readFrom(in) : Hidden.NONE;
         return new SleepingKeys((int) database, digest, firstExpiry, hidden, numbered);
     }
 }

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class CommandBatch {
     /** The limit on command bytes per log entry; a single larger command gets an entry of its own. */
     public static final int BYTES_MAX = 256 * 1024;
-    /** The maximum number of commands per log entry. */
+    /**
+     * Limit (entries): Commands in one batch, and in one entry | {COMMANDS_MAX} and {BYTES_MAX}; a larger command goes
+     * alone | They go in the next one
+     */
     public static final int COMMANDS_MAX = 1024;
 
     private static final Transaction NOTHING = new Transaction(List.of(), List.of());
@@ -85,7 +88,6 @@ public final class CommandBatch {
         batch.writes = writes;
         batch.featureLevel = received.featureLevel();
         batch.addsNothing = received.addsNothing();
-        batch.hasSigned = received.hasSigned();
         batch.writesHiddenKeys = received.writesHiddenKeys();
         return batch;
     }
@@ -147,7 +149,7 @@ public final class CommandBatch {
         this.isTraced = enabled;
     }
 
-    /** The group's {@link Replica#epoch} as the origin knows it; a leader of an earlier epoch rejects the batch. */
+    /** The group's {@link Replica#epoch} as the origin knows it; a leader of another epoch rejects the batch. */
     public long epoch() {
         return epoch;
     }
@@ -185,7 +187,7 @@ public final class CommandBatch {
         return sequence;
     }
 
-    /** Whether it has a write of a signed request, and so may be applied only in the epoch that recorded that. */
+    /** Whether its origin has added a write of a signed request, which only the epoch that recorded it may apply. */
     public boolean hasSigned() {
         return hasSigned;
     }

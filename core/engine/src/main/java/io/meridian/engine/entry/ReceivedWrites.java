@@ -21,7 +21,6 @@ final class ReceivedWrites {
     private final List<CommandBatch.Item> items = new ArrayList<>();
     private int featureLevel;
     private boolean addsNothing = true;
-    private boolean hasSigned;
     private boolean writesHiddenKeys;
 
     /**
@@ -37,7 +36,6 @@ final class ReceivedWrites {
             if (reader.provenanceBytes() > 0) {
                 boolean isPlain = reader.caller() == null && reader.restoreStamp() == Provenance.NONE;
                 featureLevel = Math.max(featureLevel, isPlain ? FeatureLevels.LEVEL_3 : FeatureLevels.LEVEL_4);
-                hasSigned |= reader.signedSeconds() != Provenance.NONE;
             }
         }
     }
@@ -54,10 +52,6 @@ final class ReceivedWrites {
 
     boolean writesHiddenKeys() {
         return writesHiddenKeys;
-    }
-
-    boolean hasSigned() {
-        return hasSigned;
     }
 
     boolean addsNothing() {

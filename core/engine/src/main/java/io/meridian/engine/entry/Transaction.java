@@ -40,8 +40,12 @@ public record Transaction(
     public record IdempotencyKey(Bytes key, long content, long memoryBytesMax) {}
 
     /**
-     * The work units after which a transaction's remaining commands are skipped, and from feature level 4 its earlier
-     * writes are rolled back: a few seconds, during which the group is locked. Changing it needs a feature level.
+     * Limit (transactions): Transaction: elements visited | {WORK_UNITS_MAX}, a few seconds of work |
+     * [{@code EXECABORT}](../concepts/isolation.md#transactions) if it writes; otherwise its remaining reads return an
+     * error
+     *
+     * <p>The group is locked meanwhile. Earlier writes are rolled back from feature level 4. Changing it needs a
+     * feature level.
      */
     static final long WORK_UNITS_MAX = 1 << 26;
 

@@ -25,7 +25,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * Thread-safe, and does not take the group's lock.
  */
 public final class ReplicaReads {
-    /** The maximum number of reads per report; beyond it the report is a uniform sample. */
+    /**
+     * Limit (storage): Reads that a replica reports to its leader for LRU and LFU | {REPORT_MAX} per second | A uniform
+     * sample is reported
+     */
     public static final int REPORT_MAX = 1 << 15;
 
     /** The maximum number of queued reports; further ones are dropped. */

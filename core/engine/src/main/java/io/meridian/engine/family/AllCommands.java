@@ -59,6 +59,8 @@ import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.family.zset.BlockingSortedSetCommands;
 import io.meridian.engine.family.zset.SortedSetCommands;
 import io.meridian.engine.family.zset.SortedSetValue;
+import io.meridian.engine.part.CoreParts;
+import io.meridian.engine.part.DatabasePart;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.ValueTypes;
 import java.util.List;
@@ -75,6 +77,11 @@ public final class AllCommands {
             SortedSetValue.TYPE, //
             StreamValue.TYPE, //
             JsonValue.TYPE));
+
+    /** The parts of a database besides {@link CoreParts}. Snapshots have this order, so add a new one at the end. */
+    public static final List<DatabasePart.Factory> PARTS = List.of(
+            QueueCommands::newPart, // one per line, as above
+            TopicCommands::newPart);
 
     /** The command table of this version. */
     public static final CommandTable TABLE = new CommandTable(
@@ -94,9 +101,7 @@ public final class AllCommands {
                             HashCommands.ALL, //
                             HyperLogLogCommands.ALL, //
                             ImportCommands.ALL, //
-                            RestoreCommands.all(List.of(
-                                    keys -> QueueCommands.pauseRestored(keys.hiddenKeys()),
-                                    TopicCommands::afterRestore)), //
+                            RestoreCommands.all(), //
                             JsonReads.ALL, //
                             JsonUpdates.ALL, //
                             JsonWrites.ALL, //
@@ -134,7 +139,8 @@ public final class AllCommands {
                     .flatMap(List::stream)
                     .toList(),
             FeatureLevels.KNOWN,
-            VALUES);
+            VALUES,
+            PARTS);
 
     private AllCommands() {}
 

@@ -25,12 +25,12 @@ public final class ActiveExpiry {
 
     private final GroupKeys group;
 
-    ActiveExpiry(GroupKeys group) {
+    public ActiveExpiry(GroupKeys group) {
         this.group = group;
     }
 
     /** When the next resident key or field is due; {@link KeyspaceView#NEVER} if none is. */
-    long nextDueMillis() {
+    public long nextDueMillis() {
         return group.databases().expiring.earliest(database -> heldUntilMillis(database.id));
     }
 
@@ -38,7 +38,7 @@ public final class ActiveExpiry {
     private long heldUntilMillis(int database) {
         return isServedElsewhere(database)
                 ? KeyspaceView.NEVER
-                : group.auxiliary().importProgress(database).untilMillis();
+                : group.core().imports().of(database).untilMillis();
     }
 
     /** The resident databases that have expired keys or fields, in ascending order; at most {@code countMax}. */
@@ -81,12 +81,12 @@ public final class ActiveExpiry {
         DatabaseKeys keys = group.databases().find(database);
         return keys != null
                 && keys.dueMillis() <= nowMillis
-                && !group.auxiliary().importProgress(database).isActive(nowMillis)
+                && !group.core().imports().of(database).isActive(nowMillis)
                 && !isServedElsewhere(database);
     }
 
     /** Like {@link #run(long, int, List)} for all databases, which wakes every sleeping one that is due. */
-    int run(long nowMillis, int limit) {
+    public int run(long nowMillis, int limit) {
         List<Integer> due = new ArrayList<>();
         group.databases().expiring.forEachDue(nowMillis, database -> due.add(database.id));
         group.residency().expiring.forEachDue(nowMillis, database -> due.add(database.id));
@@ -103,7 +103,7 @@ public final class ActiveExpiry {
         group.effects().beginWithoutWriter();
         for (int database : databases) {
             if (removed < limit && isDue(database, nowMillis)) {
-                group.auxiliary().storage().touch(database);
+                group.core().storage().touch(database);
                 group.residency().enter(database, true);
                 for (int number = 0; number < GroupKeys.NUMBERS; number++) {
                     removed += expire(database, number, nowMillis, limit - removed);
@@ -119,7 +119,7 @@ public final class ActiveExpiry {
         int removed = 0;
         while (keys.expiries.firstExpiry() <= nowMillis && removed < limit) {
             Object slot = Objects.requireNonNull(keys.expiries.first());
-            group.auxiliary()
+            group.core()
                     .storage()
                     .removedExpired(
                             database,

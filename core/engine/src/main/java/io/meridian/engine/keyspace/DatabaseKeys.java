@@ -2,19 +2,21 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.ResidentRows;
 import io.meridian.engine.value.StringValue;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of one database in a group, with sums that follow every change. It is due at its earliest expiry. */
-final class DatabaseKeys extends DueHeap.Item {
+final class DatabaseKeys extends DueHeap.Item implements NumberedKeys.Owner {
     final int id;
 
     /** By number; null for a numbered database without a table, and for all while the database is asleep. */
-    final @Nullable NumberedKeys[] numbered = new @Nullable NumberedKeys[GroupKeys.TABLES];
+    final @Nullable NumberedKeys[] numbered = new @Nullable NumberedKeys[NumberedKeys.TABLES];
 
     private final Databases all;
 
@@ -30,10 +32,11 @@ final class DatabaseKeys extends DueHeap.Item {
     /** The earliest alarm among the hidden keys, whether or not the group serves them. */
     long firstAlarm = Alarms.NEVER;
 
-    /** When the topics' maintenance is due, whether or not the group serves them. */
-    long maintenanceMillis = Alarms.NEVER;
-
     // The remaining fields differ between replicas.
+
+    /** Null while the database is asleep, or has no hidden keys. */
+    @Nullable
+    ResidentRows rows;
 
     /** The position among the resident databases. */
     int listedAt;
@@ -75,8 +78,22 @@ final class DatabaseKeys extends DueHeap.Item {
         }
     }
 
-    /** Records that the keys no longer equal those in any file. */
-    void markChanged() {
+    @Override
+    public int id() {
+        return id;
+    }
+
+    int idOrStagingId() {
+        return isStaged ? DatabaseIds.stagingOf(id) : id;
+    }
+
+    @Override
+    public void hiddenChanged(Bytes key, @Nullable Object before, @Nullable Object after) {
+        all.hidden.changed(this, key, before, after);
+    }
+
+    @Override
+    public void markChanged() {
         changes++;
         SleepingKeys outdated = file;
         if (outdated != null) {
@@ -85,8 +102,8 @@ final class DatabaseKeys extends DueHeap.Item {
         }
     }
 
-    /** Accounts for a change of the keys. */
-    void count(long moreKeys, long moreBytes) {
+    @Override
+    public void count(long moreKeys, long moreBytes) {
         markChanged();
         size += moreKeys;
         bytes += moreBytes;
@@ -98,8 +115,8 @@ final class DatabaseKeys extends DueHeap.Item {
         }
     }
 
-    /** Records that the earliest expiry of a numbered database has changed. */
-    void reschedule() {
+    @Override
+    public void reschedule() {
         if (isStaged) {
             return;
         }
@@ -108,35 +125,6 @@ final class DatabaseKeys extends DueHeap.Item {
             first = keys == null ? first : Math.min(first, keys.firstExpiry());
         }
         all.expiring.schedule(this, first);
-    }
-
-    void setAlarm(long millis) {
-        firstAlarm = millis;
-        all.reviewAlarm(id);
-    }
-
-    void setMaintenance(long millis) {
-        maintenanceMillis = millis;
-        all.reviewAlarm(id);
-    }
-
-    void segmentsChanged() {
-        all.topics.segmentsChanged();
-    }
-
-    /** Call before all hidden keys are removed, asleep or not. */
-    void beforeDropOfHiddenKeys() {
-        if (all.topics.memoryBytes(id) > 0) {
-            segmentsChanged();
-        }
-        setAlarm(Alarms.NEVER);
-        setMaintenance(Alarms.NEVER);
-    }
-
-    /** Null while the database is asleep, or has no hidden keys. */
-    GroupTopics.@Nullable Rows topicRows() {
-        NumberedKeys hidden = numbered[HiddenKeyspace.NUMBER];
-        return hidden == null ? null : hidden.topicRows;
     }
 
     /** The number of hidden keys, asleep or not. */

@@ -6,15 +6,16 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.database.SleepingKeys;
-import io.meridian.engine.memory.MemoryAccount;
-import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.ordered.HiddenKeyspace;
-import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.part.PartContext;
+import io.meridian.engine.part.Parts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,28 +38,22 @@ public final class Databases {
     /** In no particular order, which differs between replicas. */
     final List<DatabaseKeys> resident = new ArrayList<>();
 
-    /** Only of the databases whose hidden keys the group serves now. */
-    final Alarms alarms;
-
     /** The heap bytes of all staged keys. */
     long stagedBytes;
 
-    final GroupTopics topics;
+    final HiddenTables hidden;
     final Residency residency;
-    private final GroupKeys.Common common;
-    private final OutboundKeys.Tracker outbound;
-    private final MemoryAccount memory;
-    private final AuxiliaryState auxiliary;
+    private final NumberedKeys.Common common;
+    private final PartContext context;
     private long size;
+    // Not replicated. Its reader sets it under the shared lock, and the applier uses it under the exclusive lock.
+    private NumberedKeys.@Nullable Copy outbound;
 
-    Databases(GroupKeys group, GroupKeys.Common common, MemoryAccount memory) {
+    Databases(NumberedKeys.Common common, PartContext context, Parts parts, Supplier<ReaderGate> readers) {
         this.common = common;
-        this.memory = memory;
-        this.auxiliary = group.auxiliary();
-        this.alarms = new Alarms(group.effects()::alarmsChanged);
-        this.topics = new GroupTopics(byId, staged, new Alarms(group.effects()::maintenanceChanged));
-        this.outbound = group.outboundKeys();
-        this.residency = new Residency(group, this, common.hash());
+        this.context = context;
+        this.hidden = new HiddenTables(byId, staged, context, parts.withTables());
+        this.residency = new Residency(this, common, context, readers);
     }
 
     @Nullable
@@ -95,7 +90,7 @@ public final class Databases {
             stagedBytes -= database.bytes;
             add(database);
             database.reschedule();
-            reviewAlarm(id);
+            hidden.replaced(database);
         }
     }
 
@@ -103,12 +98,12 @@ public final class Databases {
     void dropStaged(int id) {
         DatabaseKeys database = staged.remove(id);
         if (database != null) {
+            hidden.beforeDrop(database);
             stagedBytes -= database.bytes;
             count(-database.size, -database.bytes);
-            for (int number = 0; number < GroupKeys.TABLES; number++) {
+            for (int number = 0; number < NumberedKeys.TABLES; number++) {
                 detach(database, number);
             }
-            topics.segmentsChanged();
         }
     }
 
@@ -135,11 +130,52 @@ public final class Databases {
     void set(DatabaseKeys owner, int number, NumberedKeys keys) {
         owner.numbered[number] = keys;
         if (!owner.isStaged) {
-            outbound.attach(owner.id, number, keys);
+            attachCopy(owner, number, keys);
         }
-        if (keys.topicRows != null) {
-            owner.setAlarm(keys.firstAlarm());
-            owner.setMaintenance(keys.topicRows.maintenanceMillis());
+        if (keys.index != null) {
+            hidden.installed(owner, keys.index);
+        }
+    }
+
+    private void attachCopy(DatabaseKeys owner, int number, NumberedKeys keys) {
+        keys.outbound = isBeingCopied(owner.id) ? outbound : null;
+        keys.outboundNumber = number;
+    }
+
+    private void attachCopy(int id) {
+        DatabaseKeys owner = byId.get(id);
+        for (int number = 0; owner != null && number < NumberedKeys.TABLES; number++) {
+            NumberedKeys keys = owner.numbered[number];
+            if (keys != null) {
+                attachCopy(owner, number, keys);
+            }
+        }
+    }
+
+    /** Reports the changes of a database to a copy from now on. A group has at most one, so an earlier one fails. */
+    void beginCopy(NumberedKeys.Copy copy) {
+        if (outbound != null) {
+            outbound.fail("another move has started");
+            endCopy(outbound);
+        }
+        outbound = copy;
+        attachCopy(copy.database());
+    }
+
+    void endCopy(NumberedKeys.Copy copy) {
+        if (copy.equals(outbound)) {
+            outbound = null;
+            attachCopy(copy.database());
+        }
+    }
+
+    boolean isBeingCopied(int id) {
+        return outbound != null && outbound.database() == id;
+    }
+
+    void failCopy(String reason) {
+        if (outbound != null) {
+            outbound.fail(reason);
         }
     }
 
@@ -183,6 +219,9 @@ public final class Databases {
             keys.part.flushed(keys.memoryBytes());
         }
         owner.numbered[number] = null;
+        if (number == HiddenKeyspace.NUMBER) {
+            owner.rows = null;
+        }
     }
 
     /** Removes all keys of a numbered database of a resident database. */
@@ -190,7 +229,7 @@ public final class Databases {
         NumberedKeys keys = owner.numbered[number];
         if (keys != null) {
             if (number == HiddenKeyspace.NUMBER) {
-                owner.beforeDropOfHiddenKeys();
+                hidden.beforeDrop(owner);
             }
             owner.count(-keys.table.size(), -keys.memoryBytes());
             detach(owner, number);
@@ -198,6 +237,9 @@ public final class Databases {
             if (owner.hasNoTable()) {
                 var _ = byId.remove(owner.id);
                 unlist(owner);
+            }
+            if (number == HiddenKeyspace.NUMBER) {
+                hidden.replaced(owner);
             }
         }
     }
@@ -209,14 +251,15 @@ public final class Databases {
             return;
         }
         residency.discardFile(owner);
-        owner.beforeDropOfHiddenKeys();
+        hidden.beforeDrop(owner);
         if (owner.stub != null) {
             count(-owner.size, -owner.bytes);
             var _ = byId.remove(id);
         }
-        for (int number = 0; number < GroupKeys.TABLES; number++) {
+        for (int number = 0; number < NumberedKeys.TABLES; number++) {
             drop(owner, number);
         }
+        hidden.replaced(owner);
     }
 
     /** Starts a point-in-time snapshot of the databases whose ids match; no other snapshot may be running. */
@@ -232,7 +275,7 @@ public final class Databases {
             if (stub != null) {
                 sleepers.add(stub);
             }
-            for (int number = 0; number < GroupKeys.TABLES; number++) {
+            for (int number = 0; number < NumberedKeys.TABLES; number++) {
                 NumberedKeys keys = database.numbered[number];
                 if (keys != null && keys.table.size() > 0) {
                     keys.part = new SnapshotPart(id, number, keys, version, kept);
@@ -247,26 +290,13 @@ public final class Databases {
 
     /** Follows a change of a database's key ownership or restore lock. */
     void onServingChanged(int id) {
-        reviewAlarm(id);
+        hidden.servingChanged(id);
         var _ = residency.review(id);
-    }
-
-    /** Lists a database's alarms, unless this is not its main group or a backup is being restored into it. */
-    void reviewAlarm(int id) {
-        DatabaseKeys database = byId.get(id);
-        boolean isServed = servesHiddenKeys(id);
-        alarms.set(id, database != null && isServed ? database.firstAlarm : Alarms.NEVER);
-        topics.maintenance().set(id, database != null && isServed ? database.maintenanceMillis : Alarms.NEVER);
-    }
-
-    boolean servesHiddenKeys(int id) {
-        return isMain(id) && !auxiliary.restoreLocks().isHeld(id);
     }
 
     /** Whether this is a database's main group, whose hidden keys are the valid ones. */
     public boolean isMain(int id) {
-        KeyOwnership partial = auxiliary.ownerships().partial(id);
-        return partial == null || partial.isMain();
+        return context.isMain(id);
     }
 
     /** The number of keys that a database's clients have stored here, including expired ones. */
@@ -288,13 +318,9 @@ public final class Databases {
         return database == null ? 0 : database.hiddenBytes();
     }
 
-    public GroupTopics topics() {
-        return topics;
-    }
-
     void count(long moreKeys, long moreBytes) {
         size += moreKeys;
-        memory.add(moreBytes);
+        context.memory().add(moreBytes);
     }
 
     /** The number of keys in all databases, including expired ones. */

@@ -72,7 +72,7 @@ final class EvictionSample {
     static Victims choose(
             @Nullable NumberedKeys[] numbered, EvictionPolicy policy, long bytes, int keysMax, long random) {
         // Hidden keys are never evicted.
-        return new EvictionSample(Arrays.copyOf(numbered, GroupKeys.NUMBERS), policy, random)
+        return new EvictionSample(Arrays.copyOf(numbered, NumberedKeys.NUMBERS), policy, random)
                 .choose(bytes, Math.min(keysMax, VICTIMS_MAX));
     }
 

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
-import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.database.RemovalHistory;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.ordered.HiddenKeyspace;
-import io.meridian.engine.topic.capture.FeedChanges;
 
 /**
  * Removes or swaps whole key tables of a group, and reports that to WATCH, to clients and to running moves.
@@ -17,17 +15,17 @@ public final class Flushes {
     private final Databases databases;
     private final RemovalHistory removals;
 
-    Flushes(GroupKeys group, RemovalHistory removals) {
+    public Flushes(GroupKeys group) {
         this.group = group;
         this.databases = group.databases();
-        this.removals = removals;
+        this.removals = group.removals();
     }
 
     void clear(int database, int number) {
         // Test for keys, not for the table: after loading a snapshot, an empty numbered database has no table.
         if (group.at(database, number).table.size() > 0) {
             recordFlush(database, number);
-            group.capture().reset(database, number, FeedChanges.Reset.FLUSHDB);
+            group.context().listeners().flushed(database, number);
             Savepoint savepoint = group.savepoint();
             if (savepoint == null) {
                 drop(database, number);
@@ -40,7 +38,7 @@ public final class Flushes {
     /** Like {@link #clear} for all numbered databases and the hidden keyspace, without waking the database. */
     void clearAll(int database) {
         SleepingKeys stub = group.residency().stubOf(database);
-        for (int number = 0; number < GroupKeys.TABLES; number++) {
+        for (int number = 0; number < NumberedKeys.TABLES; number++) {
             NumberedKeys held = group.inMemory(database, number);
             if ((stub == null ? held.table.size() : stub.countsOf(number).size()) > 0) {
                 recordFlush(database, number);
@@ -60,7 +58,7 @@ public final class Flushes {
     /** Removes the keys and functions that a restore has staged for a database. */
     void dropStaged(int database) {
         databases.dropStaged(database);
-        group.auxiliary().dropScripts(DatabaseIds.stagingOf(database));
+        group.parts().all().forEach(part -> part.dropStaged(database));
     }
 
     /** Removes all keys of a numbered database without any notification. */
@@ -72,13 +70,13 @@ public final class Flushes {
         }
     }
 
-    /** Removes a deleted database's keys, its flush history and its key ownership. Only a log entry may call this. */
+    /** Removes a deleted database's keys, its flush history and all its parts. Only a log entry may call this. */
     public void dropDatabase(int database) {
         databases.dropAll(database);
         dropStaged(database);
         removals.forgetFlushed(database);
-        group.auxiliary().ownerships().remove(database);
-        group.outboundKeys().onFlush(database);
+        group.parts().all().forEach(part -> part.drop(database));
+        failCopy(database);
         group.effects().dropped(database);
     }
 
@@ -95,8 +93,8 @@ public final class Flushes {
         databases.set(owner, one, group.atToChange(database, other));
         databases.set(owner, other, first);
         if (one != other) {
-            group.capture().reset(database, one, FeedChanges.Reset.SWAPDB);
-            group.capture().reset(database, other, FeedChanges.Reset.SWAPDB);
+            group.context().listeners().swapped(database, one);
+            group.context().listeners().swapped(database, other);
         }
     }
 
@@ -108,9 +106,15 @@ public final class Flushes {
         restartMoves(database);
     }
 
+    private void failCopy(int database) {
+        if (databases.isBeingCopied(database)) {
+            databases.failCopy("a client flushed or swapped a numbered database");
+        }
+    }
+
     private void restartMoves(int database) {
-        group.auxiliary().ownerships().onFlush(database);
-        group.outboundKeys().onFlush(database);
+        group.context().ownerships().onFlush(database);
+        failCopy(database);
     }
 
     /**

@@ -20,16 +20,17 @@ import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
-import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.CoreParts;
+import io.meridian.engine.part.DatabasePart;
+import io.meridian.engine.part.KeyListeners;
+import io.meridian.engine.part.PartContext;
+import io.meridian.engine.part.Parts;
+import io.meridian.engine.part.StoredRows;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
-import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.script.ScriptBudget;
-import io.meridian.engine.topic.capture.ChangeCapture;
-import io.meridian.engine.topic.capture.FeedChanges;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -43,10 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupKeys {
     /** The number of numbered databases (SELECT) in each database. */
-    public static final int NUMBERS = 16;
-
-    /** The number of key tables in a database: the numbered databases and the hidden keyspace. */
-    static final int TABLES = HiddenKeyspace.NUMBER + 1;
+    public static final int NUMBERS = NumberedKeys.NUMBERS;
 
     /** The exclusive upper bound for database ids. */
     public static final int DATABASES_MAX = DatabaseMap.IDS_MAX;
@@ -58,17 +56,16 @@ public final class GroupKeys {
     private final RemovalHistory removals = new RemovalHistory(NUMBERS);
     private final MemoryAccount memory = new MemoryAccount();
     private final InPlaceChanges inPlace = new InPlaceChanges();
-    private final Common common;
     private final AccessClock useClock = new AccessClock();
     private final EntryBudget budget = new EntryBudget(memory, useClock);
     private final Effects effects = new Effects();
     private final NumberedKeys empty;
-    private final AuxiliaryState auxiliary =
-            new AuxiliaryState(memory, budget, effects, id -> databases().onServingChanged(id));
-    private final KeyOwnerships ownerships = auxiliary.ownerships();
-    private final OutboundKeys.Tracker outboundKeys = new OutboundKeys.Tracker(this);
+    private final PartContext context = new PartContext(new Host(), memory, budget, effects);
+    private final CoreParts core = CoreParts.of(context);
+    private final Parts parts;
+    private final KeyOwnerships ownerships = context.ownerships();
+    private final KeyListeners listeners = context.listeners();
     private final Databases databases;
-    private final Flushes flushes;
     private long version;
     private long aheadMillis;
     private int featureLevel;
@@ -79,20 +76,42 @@ public final class GroupKeys {
     private RemovalCounts removalCounts = RemovalCounts.NONE;
     private final ScriptBudget scriptWork = new ScriptBudget();
     private final Function<Effects.Name, @Nullable Value> valueOf = this::valueOf;
-    private final ActiveExpiry activeExpiry = new ActiveExpiry(this);
-    private final ChangeCapture capture = new ChangeCapture(this::runningFeeds, this::chargeWork);
     private boolean isDiskFull;
-    private final List<Publication.Result> published = new ArrayList<>();
+    private @Nullable Savepoint savepoint;
 
-    /** The state that all numbered databases of a group share. */
-    record Common(SipHash hash, RemovalHistory removals, AccessClock useClock, InPlaceChanges inPlace) {}
+    private final class Host implements PartContext.Host {
+        @Override
+        public int featureLevel() {
+            return featureLevel;
+        }
+
+        @Override
+        public void chargeWork(long units) {
+            workUnits += units;
+        }
+
+        @Override
+        public StoredRows rows() {
+            return databases.hidden;
+        }
+
+        @Override
+        public void servingChanged(int database) {
+            databases.onServingChanged(database);
+        }
+    }
+
+    /** Creates an empty group that has only the core parts. */
+    public GroupKeys(long seed) {
+        this(seed, List.of());
+    }
 
     /** Creates an empty group. The seed keys the hash, and so determines iteration order and the meaning of cursors. */
-    public GroupKeys(long seed) {
+    public GroupKeys(long seed, List<DatabasePart.Factory> registered) {
         this.hash = SipHash.seeded(seed);
-        this.common = new Common(hash, removals, useClock, inPlace);
-        this.databases = new Databases(this, common, memory);
-        this.flushes = new Flushes(this, removals);
+        NumberedKeys.Common common = new NumberedKeys.Common(hash, removals, useClock, inPlace);
+        this.parts = core.with(registered, context);
+        this.databases = new Databases(common, context, parts, () -> readers);
         this.empty = new NumberedKeys(common, new DatabaseKeys(0, databases), false);
     }
 
@@ -103,17 +122,12 @@ public final class GroupKeys {
 
     public void featureLevel(int to) {
         if (featureLevel < FeatureLevels.LEVEL_3 && to >= FeatureLevels.LEVEL_3) {
-            databases.forEach(auxiliary.storage()::touch);
+            databases.forEach(core.storage()::touch);
         }
         featureLevel = to;
     }
 
-    /** Creates a prefetcher for the keys of upcoming commands; see {@link KeyPrefetcher}. */
-    public KeyPrefetcher prefetcher() {
-        return new KeyPrefetcher(this);
-    }
-
-    /** Sets how {@link Keyspace#prepare} admits readers; by default it admits none. */
+    /** Sets how {@code Keyspace.prepare} admits readers; by default it admits none. */
     public void readers(ReaderGate gate) {
         readers = gate;
     }
@@ -183,11 +197,11 @@ public final class GroupKeys {
     /** Takes over the node-local parts of the state that this one replaces: watchers, access clock and counters. */
     public void takeOver(GroupKeys earlier) {
         effects.takeOver(earlier.effects);
-        databases.topics.takeOver(earlier.databases.topics);
+        parts.all().forEach(part -> part.takeOver(earlier.parts));
         useClock.copyFrom(earlier.useClock);
         removalCounts = earlier.removalCounts;
         residency().host(earlier.residency().host());
-        earlier.outboundKeys.fail("this node's replica installed a snapshot");
+        earlier.databases.failCopy("this node's replica installed a snapshot");
     }
 
     /** The group's ownership of a database if it serves only some or none of its keys; otherwise null. */
@@ -195,39 +209,23 @@ public final class GroupKeys {
         return ownerships.partial(database);
     }
 
-    /** Tracks the keys that this node is copying to another group. */
-    public OutboundKeys.Tracker outboundKeys() {
-        return outboundKeys;
-    }
-
     /** The effects of applied entries, for this node's clients. */
     public Effects effects() {
         return effects;
     }
 
-    /** The changes that the change feeds have yet to report. */
-    public ChangeCapture capture() {
-        return capture;
-    }
-
-    /** The feeds of a copy that is arriving, has left or is being restored do not run: its events are in its topics. */
-    private List<FeedChanges> runningFeeds(int database) {
-        List<FeedChanges> feeds = databases.topics.changeFeeds(database);
-        return feeds.isEmpty() || databases.servesHiddenKeys(database) ? feeds : List.of();
-    }
-
-    /** Reports that a key was set, modified or removed, to this node's clients and to the change feeds. */
+    /** Reports that a key was set, modified or removed, to this node's clients and to the parts that listen. */
     void changed(int database, int number, Bytes key, KeyEvent event) {
         if (!DatabaseIds.isStaging(database)) {
             effects.changed(database, number, key, event);
-            capture.changed(database, number, key, event);
+            listeners.changed(database, number, key, event);
         }
     }
 
     /** Reports an additional event of a change likewise. */
     void notifyEvent(int database, int number, Bytes key, KeyEvent event) {
         effects.notifyEvent(database, number, key, event);
-        capture.changed(database, number, key, event);
+        listeners.changed(database, number, key, event);
     }
 
     /** The highest key version assigned so far. */
@@ -245,27 +243,10 @@ public final class GroupKeys {
         aheadMillis = millis;
     }
 
-    /**
-     * Creates a view for a query; this is cheap.
-     *
-     * @param settledMillis keys that expired by this time are no longer visible on any node
-     */
-    public NumberedView view(int database, int number, long nowMillis, long settledMillis, long seed) {
-        return new NumberedView(this, database, checked(number), nowMillis, settledMillis, seed);
-    }
-
-    /** Creates a view that fetches its time and random seed lazily; its time is never before the last entry's. */
-    public NumberedView view(int database, int number, long epochMillis, ReadContext context) {
-        return new NumberedView(this, database, checked(number), epochMillis, context);
-    }
-
-    /** Creates a keyspace for one mutation, with a new version for its changes. */
-    public NumberedKeyspace keyspace(int database, int number, long nowMillis, long seed) {
-        if (database < 0 || DatabaseIds.ownerOf(database) >= DATABASES_MAX) {
-            throw new IllegalArgumentException("invalid database id " + database);
-        }
+    /** Starts a mutation, and returns the version of its changes. */
+    long beginMutation() {
         inPlace.beginMutation();
-        return new NumberedKeyspace(this, database, checked(number), nowMillis, seed, ++version);
+        return ++version;
     }
 
     /** Resets the per-entry budgets and state. */
@@ -288,7 +269,7 @@ public final class GroupKeys {
 
     /** Records the sizes that the entry has changed. */
     public void endEntry(long nowMillis) {
-        auxiliary.storage().endEntry(featureLevel, wallSecond(nowMillis), this::usedBytes);
+        core.storage().endEntry(featureLevel, wallSecond(nowMillis), this::usedBytes);
     }
 
     /** Converts a group time to seconds of the agreed wall clock. */
@@ -299,18 +280,13 @@ public final class GroupKeys {
     /** Starts the entry's next command or transaction. */
     public void beginItem(int database) {
         budget.beginItem(database);
-        auxiliary.storage().touch(database);
+        core.storage().touch(database);
         if (featureLevel >= ScriptBudget.SEPARATE_LEVEL) {
             scriptWork.beginItem(database);
         } else {
             scriptWork.beginItem();
         }
         readers.beforeWrite(database);
-    }
-
-    /** What the running item has published to the queue. The caller that applies the item clears it. */
-    public List<Publication.Result> published() {
-        return published;
     }
 
     /** Records what the finished command, transaction or script appended to watched streams. */
@@ -344,9 +320,9 @@ public final class GroupKeys {
         return keys == null ? 0 : keys.bytes;
     }
 
-    /** The bytes that count against a database's limit and are metered; see {@link AuxiliaryState#chargedBytes}. */
+    /** The bytes that count against a database's limit and are metered; see {@link Parts#chargedBytes}. */
     public long usedBytes(int database) {
-        return memoryBytes(database) + auxiliary.chargedBytes(database);
+        return memoryBytes(database) + parts.chargedBytes(database);
     }
 
     public Residency residency() {
@@ -394,7 +370,7 @@ public final class GroupKeys {
     }
 
     private boolean blocksEviction(int database, long nowMillis) {
-        return auxiliary.importProgress(database).isActive(nowMillis)
+        return core.imports().of(database).isActive(nowMillis)
                 || ownerships.isAt(database, KeyOwnership.Stage.ARRIVING);
     }
 
@@ -410,7 +386,7 @@ public final class GroupKeys {
         boolean keepAll = removals.flushedAt(database, number) > chosenAt || blocksEviction(database, nowMillis);
         int removed = 0;
         effects.beginWithoutWriter();
-        auxiliary.storage().touch(database);
+        core.storage().touch(database);
         residency().enter(database, true);
         for (Bytes key : keys) {
             Object slot = at(database, number).find(key);
@@ -439,7 +415,7 @@ public final class GroupKeys {
         if (serves(database, key)) {
             changed(database, number, key, existed ? event : KeyEvent.EXPIRED);
         } else {
-            auxiliary.storage().removedForeign(database, Slot.memoryBytes(old), wallSecond(nowMillis));
+            core.storage().removedForeign(database, Slot.memoryBytes(old), wallSecond(nowMillis));
         }
         return existed;
     }
@@ -462,20 +438,6 @@ public final class GroupKeys {
     /** The number of keys, including expired ones. */
     public long size() {
         return databases.size();
-    }
-
-    /** When the next resident key or hash field is due for active expiry; {@link KeyspaceView#NEVER} if none is. */
-    public long earliestExpiry() {
-        return activeExpiry.nextDueMillis();
-    }
-
-    /** Removes at most {@code limit} expired keys and hash fields, and returns how many it removed. */
-    public int expireUpTo(long nowMillis, int limit) {
-        return activeExpiry.run(nowMillis, limit);
-    }
-
-    public ActiveExpiry activeExpiry() {
-        return activeExpiry;
     }
 
     long nextVersion() {
@@ -549,17 +511,18 @@ public final class GroupKeys {
                 : keys == null ? at(database, number) : keys;
     }
 
-    InPlaceChanges inPlace() {
-        return inPlace;
-    }
-
     /** Null unless a transaction or script runs that may be rolled back. */
     public @Nullable Savepoint savepoint() {
-        return inPlace.savepoint;
+        return savepoint;
     }
 
-    public Flushes flushes() {
-        return flushes;
+    void savepoint(@Nullable Savepoint open) {
+        savepoint = open;
+        inPlace.undo = open;
+    }
+
+    RemovalHistory removals() {
+        return removals;
     }
 
     /** Whether a missing key has been missing continuously since this version. */
@@ -568,9 +531,18 @@ public final class GroupKeys {
         return removals.latest(tag, database, number) <= sinceVersion;
     }
 
-    /** The replicated state other than keys. */
-    public AuxiliaryState auxiliary() {
-        return auxiliary;
+    /** The replicated state other than keys, as a list. */
+    public Parts parts() {
+        return parts;
+    }
+
+    /** The parts that every group has, by name. */
+    public CoreParts core() {
+        return core;
+    }
+
+    public PartContext context() {
+        return context;
     }
 
     /** Writes the group's version, clock offset and removal history, for snapshots and digests. */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * time.
  */
 public final class KeyPrefetcher {
-    /** The maximum keys per round: their data fits into the L1 cache, and a CPU cannot have more loads in flight. */
-    public static final int COUNT = 16;
+    /** The maximum keys per round. */
+    public static final int COUNT = KeyTable.PREFETCHED_MAX;
 
     /** A table with at most this many keys is already in the cache. */
     private static final long KEYS_MIN = 20_000;
@@ -27,7 +27,7 @@ public final class KeyPrefetcher {
     @SuppressWarnings("UnusedVariable")
     private int sum;
 
-    KeyPrefetcher(GroupKeys keys) {
+    public KeyPrefetcher(GroupKeys keys) {
         this.keys = keys;
     }
 

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * expiries, which holds their addresses too.
  */
 final class KeyTable {
+    /** The data of this many keys fits into the L1 cache, and a CPU cannot have more loads in flight. */
+    static final int PREFETCHED_MAX = 16;
+
     /** One more than the highest tag. */
     static final long TAG_END = 1L << 32;
 
@@ -448,7 +451,7 @@ final class KeyTable {
             if (position < prefetchedEnd) {
                 return;
             }
-            prefetchedEnd = Math.min(segment.length(), position + KeyPrefetcher.COUNT);
+            prefetchedEnd = Math.min(segment.length(), position + PREFETCHED_MAX);
             for (int next = position; next < prefetchedEnd; next++) {
                 sum += segment.touchSlot(next);
             }

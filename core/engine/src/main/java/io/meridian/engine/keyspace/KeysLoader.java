@@ -5,8 +5,10 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.packed.Slabs;
@@ -117,7 +119,7 @@ public final class KeysLoader {
     public Block decode(ByteReader in) {
         long database = in.varint();
         int number = in.u8();
-        if (database < 0 || database >= DatabaseIds.stagingOf(GroupKeys.DATABASES_MAX) || number >= GroupKeys.TABLES) {
+        if (database < 0 || database >= DatabaseIds.stagingOf(DatabaseMap.IDS_MAX) || number >= NumberedKeys.TABLES) {
             throw new CorruptBytesException("invalid numbered database " + database + "/" + number);
         }
         long size = in.varint();
@@ -211,6 +213,17 @@ public final class KeysLoader {
         }
     }
 
+    /** Builds the index of the hidden keys in a table. */
+    private static SortedIndex indexOf(KeyTable table) {
+        Object[] slots = new Object[Math.toIntExact(table.size())];
+        KeyTable.Cursor cursor = table.cursorFrom(0);
+        for (int i = 0; cursor.advance(); i++) {
+            slots[i] = cursor.slot();
+        }
+        KeySort.sort(slots, Slot::key);
+        return new SortedIndex(Slot::compareKey, Arrays.asList(slots));
+    }
+
     /** Makes the loaded keys visible; no block may be added afterwards. */
     public void finish() {
         Numbered numbered = current;
@@ -229,7 +242,7 @@ public final class KeysLoader {
                 numbered.number,
                 keys,
                 new ExpiryIndex(Slot::nextFieldExpiry, Slabs.NONE, numbered.fieldExpiries),
-                isHidden ? HiddenKeys.indexOf(keys) : null,
+                isHidden ? indexOf(keys) : null,
                 numbered.bytes + (isHidden ? keys.size() * SortedIndex.ITEM_BYTES : 0)));
     }
 }

@@ -7,6 +7,7 @@ import io.meridian.engine.database.DatabaseSteps;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.engine.part.DatabasePart;
 import io.meridian.engine.value.Value;
 import java.util.Optional;
 import java.util.function.Function;
@@ -151,6 +152,9 @@ public interface Keyspace extends KeyspaceView {
     @Override
     Keyspace numbered(int number);
 
+    /** A part, for a replicated change of this database's state. Throws if its scope excludes this group. */
+    <P extends DatabasePart> P partToChange(Class<P> type);
+
     /** The database's ACL users, for a replicated change. */
     AclUsers usersToChange();
 
@@ -177,6 +181,9 @@ public interface Keyspace extends KeyspaceView {
 
     /** Like {@link #clearForRestore}, and makes the staged keys and functions the database's own. It cannot fail. */
     void replaceWithStaged();
+
+    /** Lets the parts adapt the hidden keys that a restore of this database has loaded. */
+    void adaptRestored();
 
     /** Removes the keys and functions that a restore has staged for the database. */
     void dropStaged();

@@ -5,24 +5,24 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
-import io.meridian.engine.database.RestoreLocks;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
 import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.DatabasePart;
+import io.meridian.engine.part.Parts;
+import io.meridian.engine.part.RestoreLocks;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.GroupUsage;
-import io.meridian.engine.usage.MeteredKeyspace;
-import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.value.Value;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,7 +188,7 @@ public interface KeyspaceView {
     Bytes keep(Bytes visitedKey);
 
     /** The database's hidden keys, which only its main group has. A mutation may change them. */
-    MeteredKeyspace hiddenKeys();
+    HiddenKeyspace hiddenKeys();
 
     /** The heap bytes of the database's hidden keys. It does not wake the database. */
     long hiddenBytes();
@@ -196,10 +196,10 @@ public interface KeyspaceView {
     /** The earliest alarm of each database whose hidden keys the group serves, for reading only. It wakes none. */
     Alarms alarms();
 
-    /** What the group holds of the topics of all databases. It wakes none. */
-    GroupTopics topics();
+    /** The group's part of this class, for reading only. It covers all databases of the group, and wakes none. */
+    <P extends DatabasePart> P part(Class<P> type);
 
-    /** See {@link AuxiliaryState#chargedBytes}. */
+    /** See {@link Parts#chargedBytes}. */
     long auxiliaryBytes();
 
     /** The database's script cache, for reading only. */
@@ -216,9 +216,6 @@ public interface KeyspaceView {
 
     /** What the group has recorded about any database, from one day to another. It does not wake the database. */
     GroupUsage usageOf(int database, long firstDay, long lastDay);
-
-    /** Visits the databases whose queues the group serves and that have ever used them, by id. It wakes none. */
-    void forEachQueue(ObjIntConsumer<QueueUsage> visitor);
 
     /** The managed databases of the group, for reading only. */
     OpenDatabases databases();

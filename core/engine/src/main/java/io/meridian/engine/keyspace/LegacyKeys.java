@@ -68,8 +68,8 @@ public final class LegacyKeys {
     public static void finishFlush(GroupKeys keys, int database, int number) {
         if (keys.has(database, number)) {
             // Swapping it with itself records the flush for WATCH.
-            keys.flushes().swap(database, number, number);
-            keys.flushes().drop(database, number);
+            new Flushes(keys).swap(database, number, number);
+            new Flushes(keys).drop(database, number);
         }
     }
 

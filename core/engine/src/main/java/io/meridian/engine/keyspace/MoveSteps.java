@@ -5,23 +5,16 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
-import io.meridian.engine.database.LeaderEpochs;
-import io.meridian.engine.keyspace.GroupTopics.Rows;
 import io.meridian.engine.ordered.HiddenKeyspace;
-import io.meridian.engine.ordered.Table;
+import io.meridian.engine.part.HistoryChange.Cause;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.placement.Layout;
-import io.meridian.engine.segment.Segment;
-import io.meridian.engine.topic.model.TopicSummary;
-import io.meridian.engine.topic.model.TopicTotals;
 import io.meridian.engine.usage.StorageLedger;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.IntUnaryOperator;
 
 /**
  * The replicated steps by which a group receives or gives away a database's keys (ADR 0059).
@@ -39,16 +32,18 @@ public final class MoveSteps {
     private final GroupKeys keys;
     private final KeyOwnerships ownerships;
     private final StorageLedger storage;
-    private final LeaderEpochs leaderEpochs;
+    private final Flushes flushes;
+    private final DatabaseContents contents;
     private final int database;
     private final long nowMillis;
     private final long version;
 
     MoveSteps(GroupKeys keys, int database, long nowMillis, long version) {
         this.keys = keys;
-        this.ownerships = keys.auxiliary().ownerships();
-        this.storage = keys.auxiliary().storage();
-        this.leaderEpochs = keys.auxiliary().leaderEpochs();
+        this.ownerships = keys.context().ownerships();
+        this.storage = keys.core().storage();
+        this.flushes = new Flushes(keys);
+        this.contents = new DatabaseContents(keys);
         this.database = database;
         this.nowMillis = nowMillis;
         this.version = version;
@@ -99,18 +94,16 @@ public final class MoveSteps {
             number = GroupKeys.NUMBERS;
         }
         while (number < GroupKeys.NUMBERS && keys.at(database, number).table.size() == 0) {
-            keys.flushes().drop(database, number++);
+            flushes.drop(database, number++);
             tag = 0;
         }
         if (number == GroupKeys.NUMBERS) {
             long foreignBytes = now.isMain() ? 0 : keys.databases().hiddenBytes(database);
             if (foreignBytes > 0) {
-                keys.flushes().drop(database, HiddenKeyspace.NUMBER);
+                flushes.drop(database, HiddenKeyspace.NUMBER);
                 storage.removedForeign(database, foreignBytes, keys.wallSecond(nowMillis));
             }
-            // From level 4, every group of the database records signatures.
-            boolean keepsSignatures = keys.featureLevel() >= FeatureLevels.LEVEL_4 ? now.servesAny() : now.isMain();
-            keys.auxiliary().drop(database, !now.isMain(), !now.servesAny(), !keepsSignatures);
+            keys.parts().dropMoved(database, now);
             return put(now.swept(Stage.SETTLED, 0));
         }
         NumberedKeys held = keys.at(database, number);
@@ -137,7 +130,7 @@ public final class MoveSteps {
         KeyOwnership now = at(revision);
         KeyOwnership resumed = put(now.at(now.stage() == Stage.LEFT ? Stage.SETTLED : now.stage()));
         if (resumed.isMain() && !now.isMain() && mayHaveLostWrites(now, current)) {
-            changeLeaderEpoch(epoch -> leaderEpochs.next(epoch, keys.wallSecond(nowMillis)));
+            historyChanged(Cause.RESUMED);
         }
         return resumed;
     }
@@ -160,16 +153,15 @@ public final class MoveSteps {
     /** Stops serving the keys that the next layout assigns to another group. */
     public KeyOwnership leave(long revision, Layout next) {
         KeyOwnership now = at(revision, Stage.SETTLED);
-        if (keys.auxiliary().restoreLocks().isHeld(database)) {
+        if (keys.context().restoreLocks().isHeld(database)) {
             throw new CommandException("ERR a backup is being restored into the database");
         }
-        if (keys.auxiliary().importProgress(database).isActive(nowMillis)) {
+        if (keys.core().imports().of(database).isActive(nowMillis)) {
             throw new CommandException("ERR an import into the database is under way");
         }
         KeyOwnership left = put(now.at(Stage.LEFT, now.layout(), next));
         if (now.isMain() && !left.isMain()) {
-            // Only the row moves, and the other group's floor may be lower.
-            changeLeaderEpoch(_ -> leaderEpochs.floorOf(database));
+            historyChanged(Cause.MOVED_OUT);
         }
         return left;
     }
@@ -191,24 +183,6 @@ public final class MoveSteps {
         return put(now.contestedBy(contenders));
     }
 
-    /** Stores a higher leader epoch for the database's topics, if it has any. */
-    private void changeLeaderEpoch(IntUnaryOperator lowest) {
-        TopicTotals before = keys.databases().topics.totals(database);
-        if (before.equals(TopicTotals.NONE)) {
-            return;
-        }
-        TopicTotals after = before.withEpochAtLeast(lowest.applyAsInt(before.epoch()));
-        if (!after.equals(before)) {
-            putOnlyRow(TopicSummary.TOTALS, after);
-        }
-    }
-
-    private <V> void putOnlyRow(Table<V> table, V value) {
-        Bytes key = Rows.keyOf(table.tag());
-        keys.atToChange(database, HiddenKeyspace.NUMBER)
-                .put(key, HiddenKeys.slotOf(key, table.codec().encode(value), version));
-    }
-
     /** Starts receiving keys, without serving them yet. */
     public KeyOwnership startReceiving(long revision) {
         return put(at(revision, Stage.SETTLED).at(Stage.ARRIVING));
@@ -222,11 +196,8 @@ public final class MoveSteps {
             batch.add(chunk);
             long bytesBefore = keys.memoryBytes(database);
             MovedBatch.apply(batch, keys, database, version, types, nowMillis);
-            if (!now.isMain() && keys.databases().topics.memoryBytes(database) > 0) {
-                leaderEpochs.receive(
-                        database, keys.databases().topics.totals(database).epoch());
-                // A segment's row may have grown without an append, so that the file now lacks its end.
-                keys.databases().topics.segmentsArrived(database);
+            if (!now.isMain()) {
+                historyChanged(Cause.ARRIVING);
             }
             if (keys.featureLevel() >= FeatureLevels.LEVEL_3) {
                 storage.arrived(database, keys.memoryBytes(database) - bytesBefore, keys.wallSecond(nowMillis));
@@ -246,37 +217,17 @@ public final class MoveSteps {
         KeyOwnership serving = put(now.at(Stage.SETTLED, next, next));
         if (serving.isMain() && !now.isMain() && hasIncompleteHiddenKeys()) {
             // The source was lost during the copy. Hidden keys refer to each other, so a part of them is unusable.
-            HiddenKeys.keepingSecrets(
-                    keys, database, version, nowMillis, () -> keys.flushes().drop(database, HiddenKeyspace.NUMBER));
+            contents.keepingSecrets(database, version, nowMillis, () -> flushes.drop(database, HiddenKeyspace.NUMBER));
         }
         if (serving.isMain() && !now.isMain()) {
-            sealSegments();
+            historyChanged(Cause.MOVED_IN);
         }
         return serving;
     }
 
-    /**
-     * Until this group has fetched a segment, it reads the source's file, which must therefore match the row. The
-     * quota of partitions bounds the changes.
-     */
-    private void sealSegments() {
-        if (keys.databases().topics.totals(database).segments() == 0) {
-            return;
-        }
-        NumberedKeys hidden = keys.atToChange(database, HiddenKeyspace.NUMBER);
-        for (Object slot : Objects.requireNonNull(hidden.index)
-                .between(Rows.keyOf(Segment.TABLE.tag()), Rows.keyOf(Segment.TABLE.tag() + 1))) {
-            Segment segment = Rows.decode(Segment.TABLE, slot);
-            if (!segment.isSealed()) {
-                Bytes key = Slot.key(slot);
-                hidden.put(key, HiddenKeys.slotOf(key, Segment.TABLE.codec().encode(segment.sealed()), version));
-            }
-        }
-    }
-
     private boolean hasIncompleteHiddenKeys() {
         return keys.databases().hiddenBytes(database) > 0
-                && keys.at(database, HiddenKeyspace.NUMBER).find(HiddenKeys.INCOMPLETE) != null;
+                && keys.at(database, HiddenKeyspace.NUMBER).find(MovedBatch.INCOMPLETE) != null;
     }
 
     private KeyOwnership ownership() {
@@ -306,27 +257,19 @@ public final class MoveSteps {
         KeyOwnership before = ownerships.all().get(database);
         ownerships.put(database, now);
         if (isMainOfSplit(now) && (before == null || !isMainOfSplit(before))) {
-            maintainTopicsNow();
+            historyChanged(Cause.SPLIT);
         }
-        if (keys.featureLevel() >= FeatureLevels.LEVEL_4
-                && now.sharesUsers()
-                && (before == null || !before.sharesUsers())) {
-            // The copies may be from another main group, or from a history that this one has lost.
-            keys.auxiliary().usersToChange(database).startTerm(keys.wallSecond(nowMillis));
+        if (now.sharesUsers() && (before == null || !before.sharesUsers())) {
+            historyChanged(Cause.SPLITTING);
         }
         return now;
     }
 
-    private static boolean isMainOfSplit(KeyOwnership ownership) {
-        return ownership.isMain() && ownership.layout().isSplit();
+    private void historyChanged(Cause cause) {
+        contents.historyChanged(database, cause, version, nowMillis);
     }
 
-    /** A failover or a restore may have brought back a change feed, which must report that it misses keys. */
-    private void maintainTopicsNow() {
-        TopicSummary topics = keys.databases().topics.summary(database);
-        long wallMillis = nowMillis - keys.aheadMillis();
-        if (topics.totals().topics() > 0 && topics.maintenanceMillis() > wallMillis) {
-            putOnlyRow(TopicSummary.MAINTENANCE, wallMillis);
-        }
+    private static boolean isMainOfSplit(KeyOwnership ownership) {
+        return ownership.isMain() && ownership.layout().isSplit();
     }
 }

@@ -4,11 +4,13 @@ package io.meridian.engine.keyspace;
 import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.SipHash;
 import io.meridian.engine.database.RemovalHistory;
+import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
-import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.packed.Slabs;
@@ -22,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of one numbered database, with its indexes of key expiries and hash field expiries. */
 final class NumberedKeys {
+    /** The number of numbered databases (SELECT) in each database. */
+    static final int NUMBERS = 16;
+
+    /** The number of key tables in a database: the numbered databases and the hidden keyspace. */
+    static final int TABLES = HiddenKeyspace.NUMBER + 1;
+
     // RANDOMKEY picks among this many keys after a random point, so that a key after a wide hash gap is not favoured.
     private static final int PICKS = 16;
 
@@ -42,11 +50,8 @@ final class NumberedKeys {
     /** The slots in the order of their keys; null unless this is the hidden keyspace. */
     final @Nullable SortedIndex index;
 
-    /** Null unless this is the hidden keyspace. */
-    final GroupTopics.@Nullable Rows topicRows;
-
     private final RemovalHistory removals;
-    private final DatabaseKeys owner;
+    private final Owner owner;
     private final InPlaceChanges inPlace;
     private long bytes;
     private long firstExpiry = KeyspaceView.NEVER;
@@ -56,11 +61,51 @@ final class NumberedKeys {
     SnapshotPart part;
     /** The copy to another group that is reading these keys, and their numbered database in that copy. */
     @Nullable
-    OutboundKeys outbound;
+    Copy outbound;
 
     int outboundNumber;
 
-    NumberedKeys(GroupKeys.Common common, DatabaseKeys owner, boolean isHidden) {
+    /** The state that all numbered databases of a group share. */
+    record Common(SipHash hash, RemovalHistory removals, AccessClock useClock, InPlaceChanges inPlace) {}
+
+    /** The database, whose sums follow every change. */
+    interface Owner {
+        int id();
+
+        /** Records that the keys no longer equal those in any file. */
+        void markChanged();
+
+        /** Accounts for a change of the keys. */
+        void count(long moreKeys, long moreBytes);
+
+        /** Records that the earliest expiry of a numbered database has changed. */
+        void reschedule();
+
+        /** Follows a change of a hidden key's slot, which the index already has. */
+        void hiddenChanged(Bytes key, @Nullable Object before, @Nullable Object after);
+    }
+
+    /** A running copy of one database to another group. */
+    interface Copy {
+        int database();
+
+        /** Records that a key is about to be changed or removed. */
+        void beforeChange(int number, int tag, Bytes key);
+
+        /** Aborts the copy, because some changes can no longer be tracked. */
+        void fail(String reason);
+    }
+
+    /** Saves keys for a rollback. */
+    interface Undo {
+        /** Records that a key's slot, if it had one, has been replaced or removed. */
+        void replaced(NumberedKeys table, Bytes key, @Nullable Object old, boolean isRemoved);
+
+        /** Saves an entry before it is changed in place. */
+        void beforeChange(NumberedKeys table, KeyEntry entry);
+    }
+
+    NumberedKeys(Common common, Owner owner, boolean isHidden) {
         this(
                 new KeyTable(common.hash(), slabsFor(isHidden)),
                 new ExpiryIndex(Slot::nextFieldExpiry, Slabs.NONE),
@@ -81,15 +126,14 @@ final class NumberedKeys {
             KeyTable table,
             ExpiryIndex fieldExpiries,
             @Nullable SortedIndex index,
-            GroupKeys.Common common,
-            DatabaseKeys owner,
+            Common common,
+            Owner owner,
             long bytes) {
         this.table = table;
         this.expiries = table.expiries();
         this.fieldExpiries = fieldExpiries;
         this.index = index;
-        this.topicRows = index == null ? null : new GroupTopics.Rows(index, owner);
-        this.stamps = new AccessStamps(common.useClock(), owner.id);
+        this.stamps = new AccessStamps(common.useClock(), owner.id());
         this.removals = common.removals();
         this.owner = owner;
         this.inPlace = common.inPlace();
@@ -196,8 +240,8 @@ final class NumberedKeys {
         int tag = table.tagOf(key);
         save(tag, key);
         Object old = table.put(tag, key, slot, stamps);
-        if (inPlace.savepoint != null) {
-            inPlace.savepoint.replaced(this, key, old, false);
+        if (inPlace.undo != null) {
+            inPlace.undo.replaced(this, key, old, false);
         }
         count(old == null ? 1 : 0, Slot.memoryBytes(slot) - (old == null ? 0 : Slot.memoryBytes(old)));
         if (old == null) {
@@ -208,7 +252,7 @@ final class NumberedKeys {
         reschedule();
         if (index != null) {
             index.put(key, slot);
-            afterHiddenChange(key, old, slot);
+            owner.hiddenChanged(key, old, slot);
         }
         return old;
     }
@@ -231,12 +275,12 @@ final class NumberedKeys {
         Object old = table.remove(tag, key);
         if (old != null) {
             recordOutboundChange(tag, key);
-            if (inPlace.savepoint != null) {
-                inPlace.savepoint.replaced(this, key, old, true);
+            if (inPlace.undo != null) {
+                inPlace.undo.replaced(this, key, old, true);
             }
             if (index != null) {
                 index.remove(key);
-                afterHiddenChange(key, old, null);
+                owner.hiddenChanged(key, old, null);
             } else if (isInHistory) {
                 removals.removed(tag, Slot.version(old));
             }
@@ -245,20 +289,6 @@ final class NumberedKeys {
             reschedule();
         }
         return old;
-    }
-
-    private void afterHiddenChange(Bytes key, @Nullable Object before, @Nullable Object after) {
-        if (key.at(0) == Alarms.TAG) {
-            owner.setAlarm(firstAlarm());
-        } else if (topicRows != null) {
-            topicRows.changed(key, before, after);
-        }
-    }
-
-    /** The time of the earliest alarm among hidden keys. */
-    long firstAlarm() {
-        Object first = index == null ? null : index.first();
-        return first == null ? Alarms.NEVER : Alarms.timeOf(Slot.key(first));
     }
 
     /**
@@ -284,8 +314,8 @@ final class NumberedKeys {
         if (part != null || outbound != null) {
             save(table.tagOf(key), key);
         }
-        if (inPlace.savepoint != null) {
-            inPlace.savepoint.beforeChange(this, entry);
+        if (inPlace.undo != null) {
+            inPlace.undo.beforeChange(this, entry);
         }
         inPlace.beforeChange(entry);
     }
@@ -371,7 +401,7 @@ final class NumberedKeys {
     static final class InPlaceChanges {
         /** Set while a transaction or script runs that may be rolled back. */
         @Nullable
-        Savepoint savepoint;
+        Undo undo;
 
         // The entries that the running mutation may change in place, each with its last accounted size.
         private @Nullable KeyEntry[] open = new @Nullable KeyEntry[4];

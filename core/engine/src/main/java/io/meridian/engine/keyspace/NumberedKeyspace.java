@@ -5,14 +5,16 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.DatabaseSteps;
-import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.DatabasePart;
+import io.meridian.engine.part.HistoryChange;
+import io.meridian.engine.part.PartSpec;
+import io.meridian.engine.part.TablePart;
 import io.meridian.engine.placement.KeyOwnership;
-import io.meridian.engine.script.ScriptCache;
-import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Objects;
@@ -36,7 +38,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     private final long version;
 
-    NumberedKeyspace(GroupKeys keys, int database, int number, long nowMillis, long seed, long version) {
+    private NumberedKeyspace(GroupKeys keys, int database, int number, long nowMillis, long seed, long version) {
         super(keys, database, number, nowMillis, nowMillis, seed);
         this.version = version;
     }
@@ -44,6 +46,14 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     private NumberedKeyspace(NumberedKeyspace sibling, int number) {
         super(sibling, number);
         this.version = sibling.version;
+    }
+
+    /** Creates a keyspace for one mutation, with a new version for its changes. */
+    public static NumberedKeyspace forMutation(GroupKeys keys, int database, int number, long nowMillis, long seed) {
+        if (database < 0 || DatabaseIds.ownerOf(database) >= GroupKeys.DATABASES_MAX) {
+            throw new IllegalArgumentException("invalid database id " + database);
+        }
+        return new NumberedKeyspace(keys, database, GroupKeys.checked(number), nowMillis, seed, keys.beginMutation());
     }
 
     @Override
@@ -235,12 +245,12 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void clear() {
-        keys.flushes().clear(database, number());
+        new Flushes(keys).clear(database, number());
     }
 
     @Override
     public void swapWith(int number) {
-        keys.flushes().swap(database, number(), GroupKeys.checked(number));
+        new Flushes(keys).swap(database, number(), GroupKeys.checked(number));
     }
 
     @Override
@@ -270,7 +280,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
         Object replaced = keys.atToChange(database, number()).put(key, slot);
         // Apart from the events above, which depend on this node's clients.
         if (replaced != null && Slot.effectiveExpiry(replaced) <= expiryCutoffMillis()) {
-            keys.capture().changed(database, number(), key, KeyEvent.EXPIRED);
+            keys.context().listeners().changed(database, number(), key, KeyEvent.EXPIRED);
         }
         recordChange(key, keys.effects().event());
     }
@@ -285,7 +295,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
         keys.changed(database, number(), key, event);
     }
 
-    private void beforeChange(Savepoint.Auxiliary part) {
+    private void beforeChange(DatabasePart part) {
         Savepoint savepoint = keys.savepoint();
         if (savepoint != null) {
             savepoint.beforeChange(part);
@@ -293,39 +303,52 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     }
 
     @Override
-    public MeteredKeyspace hiddenKeys() {
-        beforeChange(Savepoint.Auxiliary.USAGE);
+    public HiddenKeyspace hiddenKeys() {
+        if (keys.savepoint() != null) {
+            keys.parts().withTables().forEach(this::beforeChange);
+        }
         return new HiddenKeys(this, version);
+    }
+
+    @Override
+    public <P extends DatabasePart> P partToChange(Class<P> type) {
+        P part = part(type);
+        if (part.spec().scope() == PartSpec.Scope.MAIN_GROUP) {
+            requireMain();
+        }
+        requireAny();
+        beforeChange(part);
+        return part;
     }
 
     @Override
     public AclUsers usersToChange() {
         requireMain();
-        beforeChange(Savepoint.Auxiliary.USERS);
-        return keys.auxiliary().usersToChange(database);
+        beforeChange(keys.core().users());
+        return keys.core().users().toChange(database);
     }
 
     @Override
     public UsageByDay usageToChange() {
         requireMain();
-        return keys.auxiliary().usageToChange(database);
+        return keys.core().usage().toChange(database);
     }
 
     @Override
     public NonceTable noncesToChange() {
         requireMain();
-        return keys.auxiliary().noncesToChange(database);
+        return keys.core().nonces().toChange(database);
     }
 
     @Override
     public NonceTable noncesOfPartToChange() {
         KeyOwnership partial = partialOwnership();
-        return partial != null && partial.servesAny() ? keys.auxiliary().noncesToChange(database) : noncesToChange();
+        return partial != null && partial.servesAny() ? keys.core().nonces().toChange(database) : noncesToChange();
     }
 
     @Override
     public DatabaseSteps databaseSteps() {
-        return keys.auxiliary().databaseSteps(keys);
+        return new DatabaseContents(keys).steps();
     }
 
     @Override
@@ -335,27 +358,29 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void clearForRestore() {
-        replaceContents(() -> keys.flushes().clearAll(database), ScriptCache.NONE);
+        replaceContents(() -> new Flushes(keys).clearAll(database), HistoryChange.Cause.CLEARED);
     }
 
     @Override
     public void replaceWithStaged() {
-        replaceContents(
-                () -> keys.flushes().replaceWithStaged(database),
-                keys.auxiliary().scripts(DatabaseIds.stagingOf(database)));
-        keys.auxiliary().storage().imported(database, keys.wallSecond(nowMillis()));
+        replaceContents(() -> new Flushes(keys).replaceWithStaged(database), HistoryChange.Cause.REPLACED);
     }
 
-    private void replaceContents(Runnable replaceKeys, ScriptCache functions) {
-        HiddenKeys.keepingSecrets(keys, database, version, nowMillis(), replaceKeys);
-        keys.auxiliary().scriptsToChange(database).libraries().adopt(functions.libraries());
-        keys.auxiliary().importProgress(database, ImportProgress.NONE);
+    private void replaceContents(Runnable replaceKeys, HistoryChange.Cause cause) {
+        DatabaseContents contents = new DatabaseContents(keys);
+        contents.keepingSecrets(database, version, nowMillis(), replaceKeys);
+        contents.historyChanged(database, cause, version, nowMillis());
         dropStaged();
     }
 
     @Override
+    public void adaptRestored() {
+        var _ = keys.parts().afterRestore(hiddenKeys(), TablePart.Restore.DATABASE);
+    }
+
+    @Override
     public void dropStaged() {
-        keys.flushes().dropStaged(database);
+        new Flushes(keys).dropStaged(database);
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
-import io.meridian.engine.database.RestoreLocks;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.AccessStamps;
@@ -16,19 +15,20 @@ import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
 import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.DatabasePart;
+import io.meridian.engine.part.RestoreLocks;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.GroupUsage;
-import io.meridian.engine.usage.MeteredKeyspace;
-import io.meridian.engine.usage.QueueUsage;
+import io.meridian.engine.usage.StorageByDay;
 import io.meridian.engine.value.Value;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
-import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +89,22 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         this.settledMillis = sibling.settledMillis;
         this.root = sibling.root;
         this.seed = EntryContext.mix(sibling.seed() + ++root.siblings);
+    }
+
+    /**
+     * Creates a view for a query; this is cheap.
+     *
+     * @param settledMillis keys that expired by this time are no longer visible on any node
+     */
+    public static NumberedView forQuery(
+            GroupKeys keys, int database, int number, long nowMillis, long settledMillis, long seed) {
+        return new NumberedView(keys, database, GroupKeys.checked(number), nowMillis, settledMillis, seed);
+    }
+
+    /** Creates a view that fetches its time and random seed lazily; its time is never before the last entry's. */
+    public static NumberedView forQuery(
+            GroupKeys keys, int database, int number, long epochMillis, ReadContext context) {
+        return new NumberedView(keys, database, GroupKeys.checked(number), epochMillis, context);
     }
 
     @Override
@@ -152,7 +168,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     private void requireNotDropped() {
-        if (keys.auxiliary().databases().isDropped(database)) {
+        if (keys.context().databases().isDropped(database)) {
             throw new CommandException(Errors.DATABASE_DELETED);
         }
     }
@@ -166,7 +182,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         }
     }
 
-    private void requireAny() {
+    final void requireAny() {
         requireAvailable();
         KeyOwnership partial = partialOwnership();
         if (partial != null && !partial.servesAny()) {
@@ -237,7 +253,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
-    public MeteredKeyspace hiddenKeys() {
+    public HiddenKeyspace hiddenKeys() {
         return new HiddenKeys(this, 0);
     }
 
@@ -248,80 +264,87 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public Alarms alarms() {
-        return keys.databases().alarms;
+        return keys.databases().hidden.alarms;
     }
 
     @Override
-    public GroupTopics topics() {
-        return keys.databases().topics;
+    public <P extends DatabasePart> P part(Class<P> type) {
+        return keys.parts().get(type);
     }
 
     @Override
     public long auxiliaryBytes() {
-        return keys.auxiliary().chargedBytes(database);
+        return keys.parts().chargedBytes(database);
     }
 
     @Override
     public ScriptCache scripts() {
         requireAny();
-        return keys.auxiliary().scripts(database);
+        return keys.core().scripts().of(database);
     }
 
     @Override
     public AclUsers copyOfUsers() {
-        return keys.auxiliary().users(database);
+        return keys.core().users().of(database);
     }
 
     @Override
     public AclUsers users() {
         requireMain();
-        return keys.auxiliary().users(database);
+        return keys.core().users().of(database);
     }
 
     @Override
     public UsageByDay usage() {
         requireMain();
-        return keys.auxiliary().usage(database);
+        return keys.core().usage().of(database);
     }
 
     @Override
     public OpenDatabases databases() {
-        return keys.auxiliary().databases();
+        return keys.context().databases();
     }
 
     @Override
     public @Nullable KeyOwnership ownershipOf(int id) {
-        return keys.auxiliary().ownerships().all().get(id);
+        return keys.context().ownerships().all().get(id);
     }
 
     @Override
     public RestoreLocks restoreLocks() {
-        return keys.auxiliary().restoreLocks();
+        return keys.context().restoreLocks();
     }
 
     @Override
     public long lastImportId(int id) {
-        return keys.auxiliary().importProgress(id).id();
+        return keys.core().imports().of(id).id();
     }
 
     @Override
     public RecordTable records() {
-        return keys.auxiliary().records();
+        return keys.core().records();
     }
 
     @Override
     public GroupUsage usageOf(int id, long firstDay, long lastDay) {
-        return keys.auxiliary().usageOf(id, keys.databases(), keys.wallSecond(nowMillis()), firstDay, lastDay);
-    }
-
-    @Override
-    public void forEachQueue(ObjIntConsumer<QueueUsage> visitor) {
-        keys.auxiliary().forEachQueue(keys.databases()::isMain, visitor);
+        long nowSecond = keys.wallSecond(nowMillis());
+        StorageByDay history = keys.core().storage().find(id).orElseGet(() -> new StorageByDay(nowSecond));
+        GroupUsage report = new GroupUsage(
+                databases().isWritable(id),
+                Optional.ofNullable(ownershipOf(id)),
+                keys.databases().keyCount(id),
+                history.bytes(),
+                keys.core().usage().of(id).between(firstDay, lastDay),
+                history.until(nowSecond).between(firstDay, lastDay));
+        for (DatabasePart part : keys.parts().all()) {
+            report = part.addUsage(report, id, nowSecond, firstDay, lastDay);
+        }
+        return report;
     }
 
     @Override
     public SubscriberTable subscribers() {
-        return keys.auxiliary().subscribers();
+        return keys.core().subscribers();
     }
 
     @Override
@@ -372,7 +395,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     @Override
     public void prefetch(Iterator<Bytes> coming) {
         if (KeyPrefetcher.isWorthwhile(keys.inMemory(database, number))) {
-            KeyPrefetcher prefetcher = keys.prefetcher();
+            KeyPrefetcher prefetcher = new KeyPrefetcher(keys);
             for (int i = 0; i < KeyPrefetcher.COUNT && coming.hasNext(); i++) {
                 prefetcher.add(database, number, coming.next());
             }

@@ -4,23 +4,18 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
-import io.meridian.engine.database.DatabaseCopy;
-import io.meridian.engine.database.ImportProgress;
-import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.HiddenKeyspace;
-import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.part.OutboundMove;
 import io.meridian.engine.placement.Layout;
-import io.meridian.engine.script.ScriptCache;
-import io.meridian.engine.usage.QueueUsage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys that are moving out of a group while clients keep changing them.
@@ -32,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread calls every method except {@link Batch#writeTo} under the group's shared lock. The applier reports
  * changes under the exclusive lock.
  */
-public final class OutboundKeys {
+public final class OutboundKeys implements NumberedKeys.Copy {
     /** The approximate batch size, which bounds how long the group's lock is held. */
     private static final int BATCH_BYTES = 192 << 10;
 
@@ -40,8 +35,10 @@ public final class OutboundKeys {
     private static final int SKIPPED_KEY_BYTES = 32;
 
     /**
-     * The memory limit for the names of changed keys. Above a quarter of it, changed keys are also read during the
-     * scan.
+     * Limit (moves): Names of keys changed since they were copied (a move keeps no old values) | {CHANGED_BYTES_MAX} |
+     * The copy restarts
+     *
+     * <p>Above a quarter of it, changed keys are also read during the scan.
      */
     private static final long CHANGED_BYTES_MAX = 64L << 20;
 
@@ -49,11 +46,7 @@ public final class OutboundKeys {
 
     private final GroupKeys keys;
     private final int database;
-    private final Layout from;
-    private final Layout to;
-    private final String target;
-    private final int initialLevel;
-    private final long epoch;
+    private final OutboundMove move;
     // In order of first change.
     private final Set<Effects.Name> changed = new LinkedHashSet<>();
     private long changedBytes;
@@ -63,8 +56,6 @@ public final class OutboundKeys {
     private int number;
     private long tag;
     private String failure = "";
-    private ScriptCache.@Nullable Frozen takenScripts;
-    private long takenAnswersMillis = Long.MIN_VALUE;
 
     /** The data captured under one hold of the lock. */
     public static final class Batch {
@@ -92,7 +83,7 @@ public final class OutboundKeys {
             return size;
         }
 
-        private void add(int kind, Consumer<ByteWriter> content) {
+        private void addPart(int kind, Consumer<ByteWriter> content) {
             items.add(out -> {
                 out.u8(kind);
                 content.accept(out);
@@ -122,34 +113,32 @@ public final class OutboundKeys {
         public void writeTo(ByteWriter out) {
             out.varint(aheadMillis);
             if (hasFirstHidden) {
-                MovedBatch.write(out, HiddenKeyspace.NUMBER, HiddenKeys.slotOf(HiddenKeys.INCOMPLETE, Bytes.EMPTY, 1));
+                MovedBatch.write(out, HiddenKeyspace.NUMBER, Slot.ofHidden(MovedBatch.INCOMPLETE, Bytes.EMPTY, 1));
             }
             items.forEach(item -> item.accept(out));
         }
     }
 
-    OutboundKeys(GroupKeys keys, int database, Layout from, Layout to, String target, long epoch) {
-        this.epoch = epoch;
+    private OutboundKeys(GroupKeys keys, OutboundMove move) {
         this.keys = keys;
-        this.database = database;
-        this.from = from;
-        this.to = to;
-        this.target = target;
-        this.initialLevel = keys.featureLevel();
+        this.database = move.database();
+        this.move = move;
     }
 
-    int database() {
+    /** Starts reading the keys that the new layout assigns to the target group; aborts any earlier copy. */
+    public static OutboundKeys begin(GroupKeys keys, int database, Layout from, Layout to, String target) {
+        OutboundKeys started = new OutboundKeys(keys, new OutboundMove(keys.context(), database, from, to, target));
+        keys.databases().beginCopy(started);
+        return started;
+    }
+
+    @Override
+    public int database() {
         return database;
     }
 
     private boolean leaves(int keyNumber, Bytes key) {
-        return keyNumber == HiddenKeyspace.NUMBER
-                ? movesMain()
-                : to.groupOf(key).equals(target);
-    }
-
-    private boolean movesMain() {
-        return !from.main().equals(to.main());
+        return keyNumber == HiddenKeyspace.NUMBER ? move.movesMain() : move.moves(key);
     }
 
     private long take(Batch batch, int keyNumber, Object slot) {
@@ -160,9 +149,9 @@ public final class OutboundKeys {
         return batch.add(keyNumber, slot);
     }
 
-    /** Records that a key is about to be changed or removed. */
-    void beforeChange(int keyNumber, int keyTag, Bytes key) {
-        if (keyNumber == HiddenKeyspace.NUMBER && initialLevel < FeatureLevels.LEVEL_3 && movesMain()) {
+    @Override
+    public void beforeChange(int keyNumber, int keyTag, Bytes key) {
+        if (keyNumber == HiddenKeyspace.NUMBER && move.initialLevel() < FeatureLevels.LEVEL_3 && move.movesMain()) {
             // The target's nodes may be too old to read hidden keys. The next attempt compares the levels.
             fail("the group's feature level has risen");
         }
@@ -179,8 +168,8 @@ public final class OutboundKeys {
         }
     }
 
-    /** Aborts the copy, because some changes can no longer be tracked. */
-    void fail(String reason) {
+    @Override
+    public void fail(String reason) {
         failure = reason;
         changed.clear();
     }
@@ -192,7 +181,7 @@ public final class OutboundKeys {
 
     /** Whether the initial scan is complete. */
     public boolean isScanComplete() {
-        return number == (movesMain() ? GroupKeys.TABLES : GroupKeys.NUMBERS);
+        return number == (move.movesMain() ? NumberedKeys.TABLES : GroupKeys.NUMBERS);
     }
 
     /** Takes the next batch of the scan, which may be empty, or a batch of changed keys if many have piled up. */
@@ -260,155 +249,29 @@ public final class OutboundKeys {
     }
 
     /**
-     * Takes all changed keys and the auxiliary state that the target group may not have yet, in one batch. Once the
+     * Takes all changed keys and the state of the parts that the target group may not have yet, in one batch. Once the
      * scan is complete, that makes the copy complete.
      *
      * @param epochMillis the time of the last applied entry
      */
     public Batch takeRound(long epochMillis) {
         Batch batch = takeChanged(Long.MAX_VALUE);
-        AuxiliaryState auxiliary = keys.auxiliary();
-        ScriptCache.Frozen scripts = auxiliary.scripts(database).frozen();
-        // A group that already has keys of this database has received every loaded script and function.
-        if (!from.has(target) && !scripts.equals(takenScripts)) {
-            takenScripts = scripts;
-            batch.add(MovedBatch.SCRIPTS, scripts::writeTo);
-        }
-        // The mover compares the groups' feature levels when the copy starts, and again once the keys were released.
-        boolean hasLevel3 =
-                initialLevel >= FeatureLevels.LEVEL_3 || auxiliary.ownerships().isAt(database, KeyOwnership.Stage.LEFT);
-        boolean hasLevel4 = initialLevel >= FeatureLevels.LEVEL_4;
-        if (hasLevel3 && !from.groups().stream().allMatch(to::has)) {
-            auxiliary
-                    .storage()
-                    .find(database)
-                    .ifPresent(history -> batch.add(MovedBatch.STORAGE, history.copy()::writeTo));
-        }
+        record Item(int tag, Runnable addition) {}
+        List<Item> items = new ArrayList<>();
         if (hasTakenHidden && isScanComplete()) {
-            batch.add(HiddenKeyspace.NUMBER, KeyEntry.absent(HiddenKeys.INCOMPLETE));
+            items.add(new Item(
+                    MovedBatch.DELETED,
+                    () -> batch.add(HiddenKeyspace.NUMBER, KeyEntry.absent(MovedBatch.INCOMPLETE))));
         }
-        if (movesMain()) {
-            // While ACL commands run here, they may send the target a later copy than this batch has.
-            boolean isCopy =
-                    hasLevel4 && from.has(target) && !auxiliary.ownerships().isAt(database, KeyOwnership.Stage.LEFT);
-            batch.add(
-                    isCopy ? MovedBatch.COPY_OF_USERS : MovedBatch.USERS,
-                    auxiliary.users(database).copy()::writeTo);
-            UsageByDay usage = auxiliary.usage(database).copy();
-            batch.add(MovedBatch.USAGE, usage::writeTo);
-            if (hasLevel3 && usage.hasExtras()) {
-                batch.add(MovedBatch.USAGE_EXTRAS, usage::writeExtrasTo);
-            }
-            QueueUsage queue = auxiliary.queueUsage(database);
-            if (hasLevel3 && !queue.isEmpty()) {
-                batch.add(MovedBatch.QUEUE_USAGE, queue::writeTo);
-            }
-            if (hasLevel3) {
-                auxiliary.topicUsage(database).ifPresent(topics -> batch.add(MovedBatch.TOPIC_USAGE, topics::writeTo));
-            }
-            ImportProgress last = auxiliary.importProgress(database);
-            if (hasLevel4 && last.id() != 0) {
-                // It has ended, because an active import prevents the switch.
-                batch.add(MovedBatch.IMPORT, new ImportProgress(last.id(), last.commands(), 0)::writeTo);
-            }
-        } else if (hasLevel4 && auxiliary.users(database).version() > 0) {
-            batch.add(MovedBatch.COPY_OF_USERS, auxiliary.users(database).copy()::writeTo);
-        }
-        KeyOwnership own = auxiliary.ownerships().partial(database);
-        if (movesMain() || (hasLevel4 && own != null && !own.group().equals(from.main()))) {
-            int kind = hasLevel4 ? MovedBatch.MORE_NONCES : MovedBatch.NONCES;
-            auxiliary.nonces(database).ifPresent(nonces -> batch.add(kind, nonces.frozen()));
-        } else if (hasLevel4) {
-            Consumer<ByteWriter> header = out -> out.i64(epoch);
-            auxiliary
-                    .nonces(database)
-                    .ifPresent(nonces -> batch.add(MovedBatch.MAIN_NONCES, header.andThen(nonces.frozen())));
-        }
-        DatabaseCopy copy = auxiliary.databases().find(database);
-        if (copy != null) {
-            batch.add(MovedBatch.RECORD, out -> {
-                out.u8(movesMain() ? 1 : 0);
-                copy.writeTo(out);
-            });
-        }
-        long since = takenAnswersMillis;
-        auxiliary
-                .idempotencyTable(database)
-                .ifPresent(kept -> batch.add(MovedBatch.IDEMPOTENCY_KEYS, kept.frozenSince(since)::writeTo));
-        takenAnswersMillis = epochMillis;
+        keys.parts()
+                .send(move, epochMillis, (tag, content) -> items.add(new Item(tag, () -> batch.addPart(tag, content))));
+        items.sort(Comparator.comparingInt(item -> MovedBatch.positionOf(item.tag)));
+        items.forEach(item -> item.addition.run());
         return batch;
     }
 
     /** Stops tracking changes, whether or not the copy is complete. */
     public void close() {
-        keys.outboundKeys().end(this);
-    }
-
-    /**
-     * Connects a group's keys to its current {@link OutboundKeys}, of which there is at most one.
-     *
-     * <p>Not replicated. The reader calls this under the group's shared lock, the applier under the exclusive lock.
-     */
-    public static final class Tracker {
-        private final GroupKeys keys;
-        private @Nullable OutboundKeys current;
-
-        Tracker(GroupKeys keys) {
-            this.keys = keys;
-        }
-
-        /**
-         * Starts reading the keys that the new layout assigns to the target group; aborts any earlier copy.
-         *
-         * @param epoch the number of the group's last failover
-         */
-        public OutboundKeys begin(int database, Layout from, Layout to, String target, long epoch) {
-            if (current != null) {
-                current.fail("another move has started");
-                end(current);
-            }
-            OutboundKeys started = new OutboundKeys(keys, database, from, to, target, epoch);
-            current = started;
-            attachAll(database);
-            return started;
-        }
-
-        void end(OutboundKeys ended) {
-            if (ended.equals(current)) {
-                current = null;
-                attachAll(ended.database());
-            }
-        }
-
-        boolean isReading(int database) {
-            return current != null && current.database() == database;
-        }
-
-        void fail(String reason) {
-            if (current != null) {
-                current.fail(reason);
-            }
-        }
-
-        /** Records that a numbered database was flushed or swapped. */
-        void onFlush(int database) {
-            if (current != null && current.database() == database) {
-                current.fail("a client flushed or swapped a numbered database");
-            }
-        }
-
-        /** Attaches the current copy to the key table that now backs a numbered database. */
-        void attach(int database, int number, NumberedKeys placed) {
-            placed.outbound = current != null && current.database() == database ? current : null;
-            placed.outboundNumber = number;
-        }
-
-        private void attachAll(int database) {
-            for (int number = 0; number < GroupKeys.TABLES; number++) {
-                if (keys.has(database, number)) {
-                    attach(database, number, keys.at(database, number));
-                }
-            }
-        }
+        keys.databases().endCopy(this);
     }
 }

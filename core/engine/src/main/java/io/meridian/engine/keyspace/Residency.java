@@ -8,7 +8,9 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.SleepingKeys;
-import io.meridian.engine.topic.model.TopicSummary;
+import io.meridian.engine.eviction.AccessClock;
+import io.meridian.engine.lock.ReaderGate;
+import io.meridian.engine.part.PartContext;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +63,9 @@ public final class Residency {
      */
     public record Candidate(int database, long bytes, long usedMillis, boolean isUnused) {}
 
-    private final GroupKeys group;
+    private final PartContext context;
+    private final AccessClock useClock;
+    private final Supplier<ReaderGate> readers;
     private final Databases databases;
     private final SipHash hash;
 
@@ -83,17 +88,19 @@ public final class Residency {
     private int applying = NONE;
     private @Nullable RuntimeException failedWake;
 
-    Residency(GroupKeys group, Databases databases, SipHash hash) {
-        this.group = group;
+    Residency(Databases databases, NumberedKeys.Common common, PartContext context, Supplier<ReaderGate> readers) {
+        this.context = context;
+        this.useClock = common.useClock();
+        this.readers = readers;
         this.databases = databases;
-        this.hash = hash;
+        this.hash = common.hash();
     }
 
     /** Sets the host, and counts all resident databases as just used. Needs the exclusive lock. */
     public void host(Host files) {
         host = files;
         for (DatabaseKeys database : databases.resident) {
-            database.usedMillis = group.useClock().millis();
+            database.usedMillis = useClock.millis();
             review(database);
         }
     }
@@ -171,14 +178,14 @@ public final class Residency {
     }
 
     void review(DatabaseKeys database) {
-        RestoreLock lock = group.auxiliary().restoreLocks().of(database.id);
+        RestoreLock lock = context.restoreLocks().of(database.id);
         database.isBeingReplaced = lock.isCancellable(lock.id());
         if (database.isBeingReplaced) {
             database.sleepBytesMax = Long.MAX_VALUE;
             largest = database.equals(largest) ? null : largest;
         } else {
             database.sleepBytesMax =
-                    group.featureLevel() >= FeatureLevels.LEVEL_3 ? host.sleepBytesMax(database.id) : 0;
+                    context.featureLevel() >= FeatureLevels.LEVEL_3 ? host.sleepBytesMax(database.id) : 0;
         }
         recount(database);
     }
@@ -208,15 +215,15 @@ public final class Residency {
     }
 
     private boolean isPinned(DatabaseKeys database) {
-        return database.id == pinned || group.outboundKeys().isReading(database.id);
+        return database.id == pinned || databases.isBeingCopied(database.id);
     }
 
     /** Starts copying a database's keys for its file; null if it is asleep, has no keys, or the level is too low. */
     public @Nullable Departure beginSleep(int database) {
         DatabaseKeys keys = databases.find(database);
         boolean isPossible = keys != null && keys.stub == null && keys.size > 0 && database != pinned;
-        return isPossible && group.featureLevel() >= FeatureLevels.LEVEL_3
-                ? new Departure(Objects.requireNonNull(keys), databases.topics.summary(database))
+        return isPossible && context.featureLevel() >= FeatureLevels.LEVEL_3
+                ? new Departure(Objects.requireNonNull(keys), databases.hidden.summarize(keys))
                 : null;
     }
 
@@ -234,16 +241,16 @@ public final class Residency {
         private final List<SleepingKeys.Counts> counts = new ArrayList<>();
         private final KeysSnapshot keys;
 
-        private Departure(DatabaseKeys database, TopicSummary topics) {
+        private Departure(DatabaseKeys database, SleepingKeys.Hidden hidden) {
             this.database = database;
             this.changes = database.changes;
             this.bytes = database.bytes;
             this.firstExpiry = database.dueMillis();
-            this.hidden = new SleepingKeys.Hidden(database.firstAlarm, database.secrets(), topics);
+            this.hidden = hidden;
             this.file = database.file;
             List<SnapshotPart> parts = new ArrayList<>();
             KeysSnapshot.RetainedBytes none = new KeysSnapshot.RetainedBytes();
-            for (int number = 0; number < GroupKeys.TABLES; number++) {
+            for (int number = 0; number < NumberedKeys.TABLES; number++) {
                 NumberedKeys held = database.numbered[number];
                 if (held != null && held.table.size() > 0) {
                     parts.add(new SnapshotPart(database.id, number, held, Long.MAX_VALUE, none));
@@ -287,9 +294,7 @@ public final class Residency {
 
         /** The stub, given the digest of all keys. Needs no lock. */
         public SleepingKeys stub(Digest digest) {
-            // The copy decodes the segments, so that the stub does not keep their rows in memory.
-            return new SleepingKeys(database.id, digest, firstExpiry, hidden, counts)
-                    .withSegments(List.copyOf(hidden.topics().segments()));
+            return new SleepingKeys(database.id, digest, firstExpiry, hidden, counts);
         }
     }
 
@@ -313,9 +318,10 @@ public final class Residency {
         database.changes++;
         database.file = stub;
         database.stub = stub;
-        for (int number = 0; number < GroupKeys.TABLES; number++) {
+        for (int number = 0; number < NumberedKeys.TABLES; number++) {
             databases.detach(database, number);
         }
+        databases.hidden.replaced(database);
         databases.unlist(database);
         databases.expiring.schedule(database, DueHeap.NEVER);
         expiring.schedule(database, stub.firstExpiry());
@@ -329,8 +335,7 @@ public final class Residency {
         }
         DatabaseKeys database = databases.findOrAdd(stub.database());
         database.count(stub.size(), stub.bytes());
-        database.setAlarm(stub.hidden().firstAlarm());
-        database.setMaintenance(stub.hidden().topics().maintenanceMillis());
+        database.firstAlarm = stub.hidden().firstAlarm();
         replaceWithStub(database, stub);
     }
 
@@ -394,7 +399,7 @@ public final class Residency {
         uncountSleeper(database);
         databases.list(database);
         database.reschedule();
-        database.usedMillis = group.useClock().millis();
+        database.usedMillis = useClock.millis();
         database.isUnused = false;
         if (bytes != database.bytes) {
             // As after loading a snapshot, the account follows what the values now report.
@@ -430,7 +435,7 @@ public final class Residency {
     void arrived(int database) {
         DatabaseKeys keys = databases.find(database);
         if (keys != null) {
-            keys.usedMillis = group.useClock().millis();
+            keys.usedMillis = useClock.millis();
             keys.isUnused = true;
         }
     }
@@ -451,7 +456,7 @@ public final class Residency {
     public void enter(int database, boolean wakesFirst) {
         pinned = database;
         if (wakesFirst && stubOf(database) != null) {
-            group.readers().wake(database);
+            readers.get().wake(database);
         }
         applying = database;
     }

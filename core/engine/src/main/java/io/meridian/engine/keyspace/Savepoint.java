@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.part.DatabasePart;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.UndoLog;
 import io.meridian.engine.value.Value;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * created since. A rollback does not lower the group's version or the removal history, so a WATCH of a missing key may
  * fail needlessly, and a flush restarts a running move all the same. Needs the group's exclusive lock.
  */
-public final class Savepoint {
+public final class Savepoint implements NumberedKeys.Undo {
     /** The approximate heap bytes of a saved key, excluding its name. */
     private static final int KEY_BYTES = 64;
 
@@ -37,17 +38,9 @@ public final class Savepoint {
     private @Nullable Set<KeyEntry> savedEntries;
     // By the identity of a long string's array, which follows the string through a RENAME.
     private @Nullable Map<Object, UndoLog.Journal> strings;
-    private @Nullable Set<Auxiliary> savedAuxiliary;
+    private @Nullable Set<DatabasePart> savedParts;
     // The tables before the first flush or swap; null if there has been none.
     private @Nullable NumberedKeys @Nullable [] tables;
-
-    /** The parts of a database besides its keys that a transaction or script can change. */
-    public enum Auxiliary {
-        SCRIPTS,
-        USERS,
-        /** The usage of the queue and the topics. */
-        USAGE
-    }
 
     /** @param slot recreates the key's slot once its value has been restored; null if the key did not exist */
     private record SavedKey(
@@ -62,13 +55,13 @@ public final class Savepoint {
     /** Opens a savepoint, which must end with {@link #commit} or {@link #rollBack} before the next item starts. */
     public static Savepoint open(GroupKeys group, int database) {
         Savepoint opened = new Savepoint(group, database);
-        group.inPlace().savepoint = opened;
+        group.savepoint(opened);
         group.effects().mark(database);
         return opened;
     }
 
-    /** Records that a key's slot, if it had one, has been replaced or removed. */
-    void replaced(NumberedKeys table, Bytes key, @Nullable Object old, boolean isRemoved) {
+    @Override
+    public void replaced(NumberedKeys table, Bytes key, @Nullable Object old, boolean isRemoved) {
         if (old instanceof KeyEntry entry) {
             beforeChange(table, entry);
         } else if (old == null) {
@@ -83,8 +76,8 @@ public final class Savepoint {
         }
     }
 
-    /** Saves an entry before it is changed in place. */
-    void beforeChange(NumberedKeys table, KeyEntry entry) {
+    @Override
+    public void beforeChange(NumberedKeys table, KeyEntry entry) {
         savedEntries = savedEntries == null ? new LinkedHashSet<>() : savedEntries;
         if (entry.version > version || !savedEntries.add(entry)) {
             return;
@@ -145,10 +138,10 @@ public final class Savepoint {
     }
 
     /** Saves a part of the database before it is changed. */
-    public void beforeChange(Auxiliary part) {
-        savedAuxiliary = savedAuxiliary == null ? new LinkedHashSet<>() : savedAuxiliary;
-        if (savedAuxiliary.add(part)) {
-            log.add(group.auxiliary().restorer(database, part));
+    public void beforeChange(DatabasePart part) {
+        savedParts = savedParts == null ? new LinkedHashSet<>() : savedParts;
+        if (savedParts.add(part)) {
+            log.add(part.checkpoint(database));
         }
     }
 
@@ -158,14 +151,14 @@ public final class Savepoint {
     }
 
     public void commit() {
-        group.inPlace().savepoint = null;
+        group.savepoint(null);
         log.commit();
         deferred.forEach(Runnable::run);
     }
 
-    /** Undoes all changes, and drops their notifications, messages, records and feed events. */
+    /** Undoes all changes, and drops their notifications and whatever the parts have collected. */
     public void rollBack() {
-        group.inPlace().savepoint = null;
+        group.savepoint(null);
         if (tables != null) {
             DatabaseKeys owner = group.databases().findOrAdd(database);
             for (int number = 0; number < GroupKeys.NUMBERS; number++) {
@@ -181,7 +174,6 @@ public final class Savepoint {
             }
         }
         group.effects().discardSinceMark(database);
-        group.capture().drain(_ -> {});
-        group.published().clear();
+        group.parts().all().forEach(DatabasePart::rolledBack);
     }
 }

@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.StringValue;
@@ -67,6 +68,20 @@ final class Slot {
     /** When the slot becomes invisible: the key's expiry or that of its last field, whichever comes first. */
     static long effectiveExpiry(Object slot) {
         return slot instanceof FieldExpiryEntry entry ? Math.min(entry.expiry, entry.lastFieldExpiry) : expiry(slot);
+    }
+
+    /** The slot of a hidden key, which never expires. */
+    static Object ofHidden(Bytes key, Bytes value, long version) {
+        return of(key, new StringValue(value), KeyspaceView.NEVER, version);
+    }
+
+    /** The value of a hidden key; null for no slot. */
+    static @Nullable Bytes hiddenValue(@Nullable Object slot) {
+        return slot == null ? null : ((StringValue) value(slot)).peek();
+    }
+
+    static HiddenKeyspace.Entry hiddenEntry(Object slot) {
+        return new HiddenKeyspace.Entry(key(slot), ((StringValue) value(slot)).peek());
     }
 
     /** When the slot's next hash field expires; {@link KeyspaceView#NEVER} if none does. */

@@ -17,17 +17,32 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * halfway (ADR 0069).
  *
  * <p>Decisions are the same on all replicas, because they depend only on the entry and the memory account.
+ *
+ * <p>Limit (storage): Temporary copy of a value's index in a bulk removal | Half of the free memory, within the
+ * database's limit | The value changes in place, and reads wait
  */
 public final class EntryBudget {
-    /** How much one entry's commands may allocate beyond their own bytes and their shares: one maximum-size string. */
+    /**
+     * Limit (feeds): Records of one script | {TAKEN_BYTES_MAX} | {@code OOM}
+     *
+     * <p>How much one entry's commands may allocate beyond their own bytes and their shares: one maximum-size string.
+     */
     static final long TAKEN_BYTES_MAX = StringValue.BYTES_MAX;
 
-    /** Each command or transaction may always allocate this much. With at most 1,024 per entry, that adds 64 MiB. */
+    /**
+     * Limit (entries): Memory allocated by an entry's commands beyond their own size | {SHARE_BYTES} each, and
+     * {TAKEN_BYTES_MAX} or one command in total | {@code OOM}
+     *
+     * <p>Each command or transaction may always allocate this much. With at most 1,024 per entry, that adds 64 MiB.
+     */
     static final long SHARE_BYTES = 64 << 10;
 
     /**
-     * How far one script or transaction may grow the data beyond the free memory and its own length. Changing this or
-     * the next three constants needs a feature level.
+     * Limit (transactions): Growth by a script or transaction beyond free memory | {OVERDRAFT_BYTES}; no further one
+     * starts in a log entry that has overdrawn {BUDGET_OVERDRAFT_BYTES} | {@code OOM}, and a
+     * [rollback](../concepts/isolation.md#transactions); before the first write if it cannot start
+     *
+     * <p>Its own length does not count. Changing this or the next three constants needs a feature level.
      */
     public static final long OVERDRAFT_BYTES = 32L << 20;
 

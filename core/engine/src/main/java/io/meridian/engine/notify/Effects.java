@@ -177,7 +177,10 @@ public final class Effects {
     /** The pseudo-key that changes when the maintenance of any database's topics is due earlier. */
     public static final Name MAINTENANCE = new Name(0, -4, Bytes.EMPTY);
 
-    /** The approximate limit on the reported changes of one entry, per database. */
+    /**
+     * Limit (pubsub): Changes of one log entry to report to a database's clients | {CHANGE_BYTES_MAX} | Tracking
+     * clients get a full invalidation; subscribers to keyspace notifications are disconnected
+     */
     private static final long CHANGE_BYTES_MAX = 32L << 20;
 
     private static final int OVERHEAD_BYTES = 256;

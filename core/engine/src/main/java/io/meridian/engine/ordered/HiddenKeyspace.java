@@ -37,14 +37,32 @@ public interface HiddenKeyspace {
     @Nullable
     Bytes remove(Bytes key);
 
+    /** The id of the database. */
+    int database();
+
+    /** The group's part of this class, which keeps what is not in rows. A rollback undoes changes of a table part. */
+    <P> P part(Class<P> type);
+
+    /** Throws IllegalStateException in a query. */
+    void requireMutation();
+
+    /** Runs an action that a rollback could not undo, once the transaction or script has succeeded; otherwise now. */
+    void onCommit(Runnable action);
+
+    /** The group's feature level. */
+    int featureLevel();
+
+    /** Whether another group has some of the database's keys. A move counts only once it has taken effect. */
+    boolean isSplit();
+
     /** The cluster's agreed wall clock. Unlike group time it needs no conversion when the database moves. */
     long nowMillis();
 
     /** A number that differs between databases and between log entries, and is the same on every replica. */
     long seed();
 
-    /** What these keys add to the database's memory. It is a running sum, and the same on every replica. */
-    long memoryBytes();
+    /** What the rows of one table part add to the database's memory. It is the same on every replica. */
+    long memoryBytes(Class<?> part);
 
     /** Whether the database has reached its memory limit, so that new data must be refused. */
     boolean isFull();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.ordered;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.codec.Codec;
 
 /**
@@ -19,6 +20,21 @@ public record Table<V>(int tag, Class<V> type, Codec<V> codec) {
         if (tag < Alarms.TAG || tag >= INCOMPLETE_TAG) {
             throw new IllegalArgumentException("no table can have the tag " + tag);
         }
+    }
+
+    /** Whether a hidden key is one of this table. */
+    public boolean has(Bytes hiddenKey) {
+        return !hiddenKey.isEmpty() && (hiddenKey.at(0) & 0xFF) == tag;
+    }
+
+    /** The hidden key of a row. */
+    public Bytes keyOf(Key key) {
+        return key.in(tag);
+    }
+
+    /** The key of a row, given its hidden key. */
+    public static Key keyIn(Bytes hiddenKey) {
+        return Key.ofBytes(hiddenKey.slice(1, hiddenKey.length()));
     }
 
     public static <V> Table<V> of(int tag, Class<V> type) {

@@ -34,10 +34,18 @@ public final class Slabs {
     private static final int ALIGNMENT_BITS = 3;
     private static final int OFFSET_BITS = 11;
     private static final int SLAB_BYTES_MAX = 1 << (OFFSET_BITS + ALIGNMENT_BITS);
+    /**
+     * Limit (storage): Slabs of one key table | {SLABS_MAX} of {SLAB_BYTES_MAX}, about 32 GiB in all | Further strings
+     * are stored as objects
+     */
     private static final int SLABS_MAX = (1 << (Integer.SIZE - OFFSET_BITS)) - 1;
 
     /**
-     * The longest record, and so the most that reading one key copies. A reply holds its copies until it is sent, so
+     * Limit (storage): Strings that one command copies out of slabs | {RECORD_BYTES_MAX} for each key, and
+     * {NumberedKeys.COPIED_BYTES_MAX} | It shares the slabs, and the next write to each copies it. A reply that is
+     * kept, as in a transaction, is copied within the limits on replies
+     *
+     * <p>The longest record, and so the most that reading one key copies. A reply holds its copies until it is sent, so
      * this must stay within a small multiple of what an item of a reply costs anyway.
      */
     public static final int RECORD_BYTES_MAX = 256;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.database;
+package io.meridian.engine.part;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
+import io.meridian.engine.FeatureLevels;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 
 /**
  * Assigns the leader epochs of a group's topics. Replicated; used under the group's lock.
@@ -12,7 +14,10 @@ import java.util.TreeSet;
  * <p>A database's leader epoch rises whenever its offsets may be used again. The lost history may have raised it too,
  * and has left no trace of that. New epochs are therefore taken from the agreed wall clock, in seconds.
  */
-public final class LeaderEpochs {
+public final class LeaderEpochs implements DatabasePart {
+    private static final int TAG = 31;
+    private static final PartSpec SPEC = PartSpec.of("leader epochs", PartSpec.Scope.GROUP, TAG);
+
     /** The start of 2025. Kafka's 31 bits then last until 2093. */
     private static final long ORIGIN_SECOND = 1_735_689_600;
 
@@ -22,11 +27,16 @@ public final class LeaderEpochs {
     // The databases that a move has brought in since the floor was raised. They have lost nothing in this group, and a
     // higher epoch would fence their transactional producers.
     private final SortedSet<Integer> arrived = new TreeSet<>();
+    private final IntSupplier featureLevel;
     private long groupEpoch;
     private int floor;
     private int highest;
 
-    /** The number of the group's epoch as of the last {@link #raiseAll}; 0 unless it has been failed over. */
+    LeaderEpochs(IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
+    }
+
+    /** The number of the group's epoch as of the last {@link #groupHistoryChanged}; 0 before any failover. */
     public long groupEpoch() {
         return groupEpoch;
     }
@@ -37,10 +47,13 @@ public final class LeaderEpochs {
     }
 
     /** Raises the leader epoch of all databases, because the group continues from a failover or a backup. */
-    public void raiseAll(long newGroupEpoch, long wallSecond) {
-        groupEpoch = newGroupEpoch;
-        floor = next(0, wallSecond);
-        arrived.clear();
+    @Override
+    public void groupHistoryChanged(long newGroupEpoch, long wallSecond) {
+        if (featureLevel.getAsInt() >= FeatureLevels.LEVEL_3) {
+            groupEpoch = newGroupEpoch;
+            floor = next(0, wallSecond);
+            arrived.clear();
+        }
     }
 
     /** Returns a new epoch for one database, above its current one and all that the group has had. */
@@ -57,29 +70,30 @@ public final class LeaderEpochs {
         }
     }
 
-    public boolean isInitial() {
-        return highest == 0;
+    @Override
+    public PartSpec spec() {
+        return SPEC;
     }
 
-    public LeaderEpochs copy() {
-        LeaderEpochs copy = new LeaderEpochs();
-        copy.groupEpoch = groupEpoch;
-        copy.floor = floor;
-        copy.highest = highest;
-        copy.arrived.addAll(arrived);
-        return copy;
+    /** Writes {@code groupEpoch:varint floor:varint highest:varint count:varint database:varint*}. */
+    @Override
+    public void freeze(SnapshotItems out) {
+        if (highest != 0) {
+            ByteWriter item = new ByteWriter(32);
+            item.varint(groupEpoch);
+            item.varint(floor);
+            item.varint(highest);
+            item.varint(arrived.size());
+            arrived.forEach(item::varint);
+            out.add(TAG, 0, to -> to.raw(item.array(), 0, item.length()));
+        }
     }
 
-    /** Appends {@code groupEpoch:varint floor:varint highest:varint count:varint database:varint*}. */
-    public void writeTo(ByteWriter out) {
-        out.varint(groupEpoch);
-        out.varint(floor);
-        out.varint(highest);
-        out.varint(arrived.size());
-        arrived.forEach(out::varint);
-    }
+    @Override
+    public void drop(int database) {}
 
-    public void readFrom(ByteReader in) {
+    @Override
+    public void load(int tag, int database, ByteReader in) {
         groupEpoch = in.varint();
         floor = (int) in.varint();
         highest = (int) in.varint();

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.database;
+package io.meridian.engine.part;
 
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.database.RestoreLock;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -12,14 +13,18 @@ import java.util.function.IntConsumer;
  *
  * <p>Changed under the group's exclusive lock, read under its shared lock.
  */
-public final class RestoreLocks {
+public final class RestoreLocks implements DatabasePart {
+    private static final int TAG = 30;
+    private static final PartSpec SPEC =
+            PartSpec.of("restore lock", PartSpec.Scope.UNTIL_DELETED, TAG).notInDatabaseDigest();
+
     private final TreeMap<Integer, RestoreLock> byDatabase = new TreeMap<>();
     // Every key access checks it. It has no words while no lock is held.
     private final BitSet held = new BitSet(0);
     private final IntConsumer onChange;
 
     /** @param onChange is told of a database after {@link #put} */
-    public RestoreLocks(IntConsumer onChange) {
+    RestoreLocks(IntConsumer onChange) {
         this.onChange = onChange;
     }
 
@@ -43,13 +48,24 @@ public final class RestoreLocks {
         onChange.accept(database);
     }
 
-    /** Forgets a deleted database. */
-    public void remove(int database) {
-        byDatabase.remove(database);
-        held.clear(database);
+    @Override
+    public PartSpec spec() {
+        return SPEC;
     }
 
-    public void forEach(BiConsumer<Integer, RestoreLock> action) {
-        byDatabase.forEach(action);
+    @Override
+    public void freeze(SnapshotItems out) {
+        byDatabase.forEach((database, lock) -> out.add(TAG, database, lock::writeTo));
+    }
+
+    @Override
+    public void load(int tag, int database, ByteReader in) {
+        put(LocalPart.checked(database), RestoreLock.readFrom(in));
+    }
+
+    @Override
+    public void drop(int database) {
+        byDatabase.remove(database);
+        held.clear(database);
     }
 }

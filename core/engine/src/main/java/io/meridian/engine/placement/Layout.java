@@ -20,7 +20,11 @@ import java.util.stream.Stream;
  * @param fences the latest fence of each group that has given away or received keys, oldest first
  */
 public record Layout(long generation, String main, List<Prefix> prefixes, List<Fence> fences) {
-    /** The maximum number of prefixes per database; each key is compared with all of them. */
+    /**
+     * Limit (moves): Placed prefixes | {PREFIXES_MAX} per database, of {MoveOperations.PREFIX_BYTES_MAX} each | Refused
+     *
+     * <p>Each key is compared with all of them.
+     */
     public static final int PREFIXES_MAX = 64;
 
     /** The maximum number of fences kept; each one adds an element to session tokens. */

@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The subscriber counts that one node has reported for one database. */
 final class NodeSubscribers {
-    /** Topics beyond this many bytes are not recorded. Changing it needs a feature level. */
+    /**
+     * Limit (pubsub): Replicated subscriber counts, per database and node | {BYTES_MAX} and {PATTERNS_MAX} patterns |
+     * Further subscriptions receive messages, but other nodes and scripts do not count them
+     *
+     * <p>Changing it needs a feature level.
+     */
     static final long BYTES_MAX = 4L << 20;
 
     /**

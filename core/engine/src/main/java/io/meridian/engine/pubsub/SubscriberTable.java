@@ -28,8 +28,12 @@ public final class SubscriberTable {
     public static final String ALL_NODES = "";
 
     /**
-     * The pattern-matching limit per message, in work units: about 3 ms. Changing this or the next two constants needs
-     * a feature level.
+     * Limit (pubsub): Patterns matched to count a {@code PUBLISH}'s receivers | {MESSAGE_WORK_MAX}, fewer for long
+     * channels; {MESSAGE_WORK_MIN} once a log entry has matched {ENTRY_WORK_MAX} | Further subscriptions receive the
+     * message, but are not counted
+     *
+     * <p>The pattern-matching limit per message, in work units: about 3 ms. Changing this or the next two constants
+     * needs a feature level.
      */
     private static final long MESSAGE_WORK_MAX = 16_384;
 

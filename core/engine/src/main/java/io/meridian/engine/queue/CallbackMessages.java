@@ -14,7 +14,12 @@ import io.meridian.engine.queue.model.Target;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the messages that tell a callback about an attempt. */
+/**
+ * Builds the messages that tell a callback about an attempt.
+ *
+ * <p>Limit (dispatcher): Callback's report in a database that has used up its [overdraft](#memory-of-a-database) |
+ * {DestinationResponse.EXCERPT_BYTES} of each body | Cut, and marked as truncated
+ */
 public final class CallbackMessages {
     private static final Header JSON = new Header("Content-Type", "application/json");
 

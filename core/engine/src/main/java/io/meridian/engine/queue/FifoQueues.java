@@ -19,7 +19,10 @@ import java.util.Optional;
  * each as soon as it has no request in flight.
  */
 public final class FifoQueues {
-    /** How many messages of its backlog a deletion cancels at once. An alarm cancels the others. */
+    /**
+     * Limit (queue-steps): Messages that deleting a FIFO queue cancels at once | Those that have had their turn, and
+     * {CANCELS_MAX} more | The others are canceled in the background, {Sync.ALARMS_MAX} per operation
+     */
     private static final int CANCELS_MAX = 100;
 
     private final QueueState queue;

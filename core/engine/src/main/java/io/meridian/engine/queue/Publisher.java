@@ -19,7 +19,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Accepts new messages: checks the quotas, expands URL groups and drops duplicates. */
 public final class Publisher {
-    /** How much one operation may copy for URL groups. The other databases of the Raft group wait meanwhile. */
+    /**
+     * Limit (messages): Copies for URL groups, per request | {FAN_OUT_BYTES_MAX} | 412 {@code maxFanOutSize}; nothing
+     * is stored
+     *
+     * <p>The other databases of the Raft group wait meanwhile.
+     */
     public static final long FAN_OUT_BYTES_MAX = 64 << 20;
 
     /** Unix milliseconds that are read as seconds give a longer delay than this. */

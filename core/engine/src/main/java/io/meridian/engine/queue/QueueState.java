@@ -10,7 +10,6 @@ import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.DueTick;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueLimits;
-import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.usage.QueueUsage;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,8 @@ import java.util.function.Supplier;
 
 /** One database's queue, for the duration of one operation. */
 public final class QueueState {
-    private final MeteredKeyspace keys;
+    private final HiddenKeyspace keys;
+    private final QueuePart group;
     private final QueueUsage usageBefore;
     private final List<QueueExtension> extensions;
     private final Tables tables;
@@ -30,12 +30,13 @@ public final class QueueState {
     private Totals totals;
     private boolean waivesSharedQuotas;
 
-    public QueueState(MeteredKeyspace keys, List<QueueExtension> extensions) {
+    public QueueState(HiddenKeyspace keys, List<QueueExtension> extensions) {
         this.keys = keys;
+        this.group = keys.part(QueuePart.class);
         this.extensions = extensions;
         this.tables = new Tables(keys);
         this.nowMillis = keys.nowMillis();
-        this.usageBefore = keys.usage();
+        this.usageBefore = group.usage(keys.database());
         this.totals = new Totals(tables, nowMillis, usageBefore);
         this.alarms = new QueueAlarms(tables);
     }
@@ -48,8 +49,8 @@ public final class QueueState {
     public <R> R apply(QueueOperation<R> operation, Optional<QueueLimits> limits) {
         try {
             // A stored copy of the database's own quota would outlast a change of its plan.
-            limits.ifPresent(
-                    given -> totals.limits = keys.ownMessagesPerDay() > 0 ? given.withMessagesPerDay(0) : given);
+            limits.ifPresent(given ->
+                    totals.limits = group.ownMessagesPerDay(keys.database()) > 0 ? given.withMessagesPerDay(0) : given);
             new ClockJumps(this).detect();
             boolean wasPaused = totals.isPaused;
             R result = operation.run(this);
@@ -64,8 +65,8 @@ public final class QueueState {
             retention().setAlarm();
             extensions.forEach(extension -> extension.afterWrite(this));
             totals.save();
-            keys.setUsage(totals.usage());
-            keys.published().addAll(published);
+            setUsage(totals.usage());
+            group.published().addAll(published);
             return result;
         } catch (RuntimeException failed) {
             tables.rollBack();
@@ -76,7 +77,12 @@ public final class QueueState {
     /** Undoes a write that has succeeded. */
     public void rollBack() {
         tables.rollBack();
-        keys.setUsage(usageBefore);
+        setUsage(usageBefore);
+    }
+
+    private void setUsage(QueueUsage usage) {
+        keys.requireMutation();
+        group.put(keys.database(), usage);
     }
 
     /** Runs a part of a write. If that is refused, only its own changes are undone, so that the caller can go on. */
@@ -100,7 +106,8 @@ public final class QueueState {
 
     /** What the earlier commands of this write's transaction have published, including those of its scripts. */
     public List<Publication.Result> publishedEarlier() {
-        return keys.published();
+        keys.requireMutation();
+        return group.published();
     }
 
     public long nowMillis() {
@@ -138,7 +145,7 @@ public final class QueueState {
         if (waivesSharedQuotas) {
             return 0;
         }
-        long own = keys.ownMessagesPerDay();
+        long own = group.ownMessagesPerDay(keys.database());
         return own > 0 ? own : totals.limits.messagesPerDay();
     }
 
@@ -205,7 +212,7 @@ public final class QueueState {
 
     /** The memory that the queue's rows take. */
     public long memoryBytes() {
-        return keys.queueBytes();
+        return keys.memoryBytes(QueuePart.class);
     }
 
     /** Refuses new work in a full database. */

@@ -20,6 +20,10 @@ public final class Retention {
     public static final long AT_ONCE = 1;
 
     private static final int ROWS_PER_MESSAGE = 4;
+    /**
+     * Limit (queue-steps): Removals by age or size in one operation | {LETTERS_MAX} dead letters; no further message
+     * after {ROWS_MAX} rows | The next one continues
+     */
     private static final int LETTERS_MAX = 1_000;
 
     /** Enough to keep up with a {@link Sync} that settles a thousand messages, each of which has three events. */

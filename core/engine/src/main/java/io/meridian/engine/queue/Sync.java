@@ -39,7 +39,14 @@ public record Sync(
     /** The same for messages of FIFO queues from level 4. It is shorter, because each holds up its whole queue. */
     public static final long FIFO_LEASE_MILLIS = 5_000;
 
+    /**
+     * Limit (dispatcher): Write of the dispatcher | {ClaimBatchSize.REQUESTS_MAX} claims, {ALARMS_MAX} alarms (and
+     * {ClockJumps.VISITS_MAX} more after the clock has gone back), {TICKS_MAX} schedule ticks, {Lease.EXPIRIES_MAX}
+     * claims of an expired lease, and {DatabaseDispatch.REPORT_BYTES} of results or a single larger one | The next
+     * write continues
+     */
     private static final int ALARMS_MAX = 1_000;
+
     private static final int TICKS_MAX = 100;
 
     /**

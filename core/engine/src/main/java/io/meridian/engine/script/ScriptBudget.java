@@ -28,7 +28,12 @@ public final class ScriptBudget {
      */
     static final long STEPS_MAX = 400_000_000;
 
-    /** The highest step limit of one script: from a third of a second to over a second, depending on the script. */
+    /**
+     * Limit (transactions): Script: steps of one run | {SCRIPT_STEPS_MAX}; by default {CREATED_SCRIPT_STEPS} in a
+     * created database | The script fails, and is rolled back
+     *
+     * <p>The highest limit takes from a third of a second to over a second, depending on the script.
+     */
     public static final long SCRIPT_STEPS_MAX = 100_000_000;
 
     /** The feature level from which each database has its own budget. */
@@ -43,9 +48,21 @@ public final class ScriptBudget {
     /** The cost in steps of one work unit, or of one command argument. */
     public static final int ELEMENT_STEPS = 4;
 
+    /**
+     * Limit (entries): Work of one database with a step limit, per entry | {SCRIPTS_PER_ENTRY} scripts at that limit,
+     * at least {WORK_MIN} steps | Its remaining writes get {@code BUSY}, except fast ones
+     */
     private static final int SCRIPTS_PER_ENTRY = 10;
 
-    /** The least work that a database may do in one entry, so that a low limit refuses no ordinary pipeline. */
+    /**
+     * Limit (transactions): Transaction: reads, in a database with a step limit | The work of one script, at least
+     * {WORK_MIN} steps | {@code EXECABORT} if it writes; otherwise its remaining reads return an error
+     *
+     * <p>Limit (entries): Runaway scripts of one database with a step limit, per entry | {WORK_MIN} steps, or one
+     * script | Its remaining scripts get {@code BUSY}
+     *
+     * <p>The least work that a database may do in one entry, so that a low limit refuses no ordinary pipeline.
+     */
     private static final long WORK_MIN = 10_000_000;
 
     /**

@@ -24,10 +24,15 @@ import java.util.function.LongConsumer;
  * under the group's exclusive lock, read under its shared lock.
  */
 public final class ScriptCache {
-    /** The maximum number of cached EVAL scripts, as in Redis. */
+    /**
+     * Limit (transactions): Scripts cached by {@code EVAL} | {EVALUATED_MAX} and {BYTES_MAX} per database | The least
+     * recently used are evicted
+     *
+     * <p>The number is the same as in Redis.
+     */
     private static final int EVALUATED_MAX = 500;
 
-    /** The size limit for loaded scripts, and separately for EVAL scripts. */
+    /** Limit (transactions): Scripts cached by {@code SCRIPT LOAD} | {BYTES_MAX} per database | Refused */
     private static final long BYTES_MAX = 16L << 20;
 
     /** The overhead of a script beyond its source: its digest and map entry. */

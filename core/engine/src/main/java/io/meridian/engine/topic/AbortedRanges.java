@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * <p>A reader needs the ranges that start before its position and end after it. In a single order, one long transaction
  * would make it scan all short ones of its lifetime. So ranges are grouped by scale, the number of bits of their
  * length, which bounds how far before the position those of a group can start.
+ *
+ * <p>Limit (kafka-transactions): Aborted transactions that are remembered | The database's memory limit with its
+ * [overdraft](#memory-of-a-database) | No transaction takes a further partition until retention has deleted some
  */
 public final class AbortedRanges {
     /** Changing it needs a feature level. */

@@ -22,7 +22,11 @@ public final class PartitionLog {
     /** A segment of this size can always be rolled, and each of them entitles the database to one more file. */
     private static final int AMPLE_SEGMENT_BYTES = 16 << 20;
 
-    /** The further files that a database may have, for each partition of its quota. */
+    /**
+     * Limit (maintenance): Segments of a database | {SEGMENTS_PER_PARTITION} × {@code kafka.partitions-max}, plus one
+     * per {AMPLE_SEGMENT_BYTES} of records | A segment is not rolled before it has {AMPLE_SEGMENT_BYTES}, whatever
+     * {@code segment.ms} and {@code segment.bytes} say
+     */
     private static final int SEGMENTS_PER_PARTITION = 4;
 
     private final TopicState state;

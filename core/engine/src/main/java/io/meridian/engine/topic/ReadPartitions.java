@@ -12,7 +12,10 @@ import java.util.Optional;
 
 /** Finds the segment from which a consumer reads next. The result has an item for each position. */
 public record ReadPartitions(List<Position> positions) implements TopicOperation.Poll<List<ReadPartitions.Result>> {
-    /** The aborted ranges after a position that one result lists. */
+    /**
+     * Limit (kafka-transactions): Aborted transactions in one fetch | Per partition, those around its position and
+     * {ABORTED_MAX} later ones; no further partition's after {ABORTED_TOTAL_MAX} | The records end where the list does
+     */
     private static final int ABORTED_MAX = 256;
 
     /** Once the results list this many ranges, further partitions that have any must wait for the next fetch. */

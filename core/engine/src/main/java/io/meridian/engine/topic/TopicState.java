@@ -5,11 +5,11 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
-import io.meridian.engine.segment.SegmentKeyspace;
 import io.meridian.engine.topic.model.PartitionKey;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
@@ -30,7 +30,8 @@ public final class TopicState {
     /** A database is short of disk once less than this fraction of its quota is left. */
     private static final int SHORT_DISK_DIVISOR = 10;
 
-    private final SegmentKeyspace keys;
+    private final HiddenKeyspace keys;
+    private final GroupTopics group;
     private final TopicLimits limits;
     private final List<TopicExtension> extensions;
     private final Tables tables;
@@ -44,8 +45,9 @@ public final class TopicState {
     private boolean hasChangedTotals;
     private boolean hidesFeeds;
 
-    public TopicState(SegmentKeyspace keys, TopicLimits limits, List<TopicExtension> extensions) {
+    public TopicState(HiddenKeyspace keys, TopicLimits limits, List<TopicExtension> extensions) {
         this.keys = keys;
+        this.group = keys.part(GroupTopics.class);
         this.limits = limits;
         this.extensions = extensions;
         this.tables = new Tables(keys);
@@ -60,7 +62,7 @@ public final class TopicState {
             }
             if (hasChangedTotals) {
                 long diskBytes = usedDiskBytes();
-                effects.add(() -> keys.meterDisk(diskBytes));
+                effects.add(() -> group.meterDisk(keys.database(), diskBytes, nowMillis()));
             }
             return done;
         });
@@ -146,7 +148,7 @@ public final class TopicState {
     public TopicTotals totals() {
         return tables.find(TopicSummary.TOTALS, Key.ROOT)
                 .orElse(TopicTotals.NONE)
-                .withEpochAtLeast(keys.epochFloor());
+                .withEpochAtLeast(group.leaderEpochs().floorOf(keys.database()));
     }
 
     /**
@@ -155,7 +157,9 @@ public final class TopicState {
      */
     public void raiseEpoch() {
         if (tables.find(TopicSummary.TOTALS, Key.ROOT).isPresent()) {
-            changeTotals(totals -> totals.withEpochAtLeast(keys.nextEpoch(totals.epoch())));
+            keys.requireMutation();
+            long wallSecond = Math.floorDiv(nowMillis(), 1_000);
+            changeTotals(totals -> totals.withEpochAtLeast(group.leaderEpochs().next(totals.epoch(), wallSecond)));
         }
     }
 
@@ -186,14 +190,14 @@ public final class TopicState {
 
     /** Adds a batch to a segment's file, and returns the longer segment, which the caller must store. */
     public Segment write(Segment segment, BatchHeader header, Bytes records) {
-        effects.add(() -> keys.append(segment, header, records));
+        effects.add(() -> group.append(keys, segment, header, records));
         changeTotals(totals -> totals.plusSegments(segment.length() == 0 ? 1 : 0, header.totalBytes()));
         return segment.with(header);
     }
 
     /** Counts a batch as usage, unless the operation is undone. */
     void meterProduced(BatchHeader header) {
-        effects.add(() -> keys.meterProduced(header));
+        effects.add(() -> group.meterProduced(keys, header));
     }
 
     /** Deletes the row of a segment that has had a {@link #write}, and with it the file. */
@@ -204,13 +208,14 @@ public final class TopicState {
 
     /** Wakes the consumers that wait for a topic. */
     public void notifyChange(Topic topic) {
-        effects.add(() -> keys.topicChanged(topic.number()));
+        effects.add(() -> group.effects().topicChanged(keys.database(), topic.number()));
     }
 
     /** Wakes those consumers, and the Redis clients that read one of its partitions as a stream. */
     void notifyChange(Topic topic, int partition) {
         notifyChange(topic);
-        effects.add(() -> keys.partitionChanged(new PartitionKey(topic.name(), partition).bytes()));
+        effects.add(() ->
+                group.effects().partitionChanged(keys.database(), new PartitionKey(topic.name(), partition).bytes()));
     }
 
     /** Whether the database has reached its memory limit. Only a write can tell. */

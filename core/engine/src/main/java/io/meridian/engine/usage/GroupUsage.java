@@ -30,6 +30,25 @@ public record GroupUsage(
         DayTable byteSeconds,
         QueueUsage queue,
         TopicUsage.Report topics) {
+    /** A report to which the queue and the topics have yet to add their figures. */
+    public GroupUsage(
+            boolean isOpen,
+            Optional<KeyOwnership> ownership,
+            long keys,
+            long bytes,
+            UsageByDay traffic,
+            DayTable byteSeconds) {
+        this(isOpen, ownership, keys, bytes, traffic, byteSeconds, QueueUsage.NONE, TopicUsage.Report.NONE);
+    }
+
+    public GroupUsage with(QueueUsage ofQueue) {
+        return new GroupUsage(isOpen, ownership, keys, bytes, traffic, byteSeconds, ofQueue, topics);
+    }
+
+    public GroupUsage with(TopicUsage.Report ofTopics) {
+        return new GroupUsage(isOpen, ownership, keys, bytes, traffic, byteSeconds, queue, ofTopics);
+    }
+
     public Bytes encoded() {
         ByteWriter out = new ByteWriter(128);
         out.u8(isOpen ? 1 : 0);

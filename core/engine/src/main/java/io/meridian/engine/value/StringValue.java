@@ -12,8 +12,12 @@ import java.util.Arrays;
 /** A string value. It is copy-on-write: bytes that a reply or snapshot holds are never changed in place. */
 public final class StringValue implements Value {
     /**
-     * The maximum string length, like Redis' proto-max-bulk-len. It equals the largest request, because no node could
-     * forward a longer string. Applying entries depends on it, so it is a constant.
+     * Limit (commands): String value | One command writes at most {limits.request-bytes}, and reads at most
+     * {limits.reply-bytes}. {@code APPEND} and {@code SETRANGE} can grow a value to {BYTES_MAX} | The command is
+     * refused. Read a longer value in parts, with {@code GETRANGE}
+     *
+     * <p>Like Redis' proto-max-bulk-len. It equals the largest request, because no node could forward a longer string.
+     * Applying entries depends on it, so it is a constant.
      */
     public static final long BYTES_MAX = 64L << 20;
 

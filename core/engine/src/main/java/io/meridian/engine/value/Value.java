@@ -8,6 +8,9 @@ import io.meridian.engine.ByteWriter;
  *
  * <p>Only the applier changes it, under the group's exclusive lock; it is read under the shared lock. A getter's result
  * stays valid after the lock is released only if its Javadoc says so.
+ *
+ * <p>Limit (commands): Whole hash, list, set, sorted set, stream or JSON document | Its database's memory | Writes fail
+ * with {@code OOM}. Read a value that is longer than a reply in parts
  */
 public interface Value {
     /** How many bytes of a string or long element count as one work unit, the cost of visiting a short element. */

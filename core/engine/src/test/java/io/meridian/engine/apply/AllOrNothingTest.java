@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,13 +107,19 @@ final class AllOrNothingTest {
         assertThat(run("DEL string")).isEqualTo(Reply.ONE);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"COPY list made REPLACE", "ZRANGESTORE made zset 0 -1"})
-    void slowWritesAreRefusedWhole(String line) {
-        assertRefused(transferAround(Collections.nCopies(600, line)));
+    @Test
+    void slowWritesAreRefusedWhole() {
+        assertRefused(transferAround(Collections.nCopies(600, "COPY list made REPLACE")));
     }
 
     @Test
+    @Tag("long")
+    void slowStoresOfARangeAreRefusedWhole() {
+        assertRefused(transferAround(Collections.nCopies(600, "ZRANGESTORE made zset 0 -1")));
+    }
+
+    @Test
+    @Tag("long")
     void lookupsInEverySourceCountToo() {
         assertRefused(transferAround(Collections.nCopies(100, "ZINTERSTORE made 10" + " zset".repeat(10))));
     }

@@ -405,10 +405,10 @@ class CatalogCommandsTest {
         Stream.of(3, SHOP + 1, SHOP + 2).forEach(id -> us.status(CatalogCommands.dropLine(id)));
         ByteWriter out = new ByteWriter(256);
 
-        us.state.keys().auxiliary().frozen().accept(out);
+        us.state.keys().parts().frozen().accept(out);
 
         Golden.assertSame("catalog-state", out.toBytes());
-        eu.state.keys().auxiliary().readFrom(new ByteReader(Bytes.of(Golden.read("catalog-state"))));
+        eu.state.keys().parts().readFrom(new ByteReader(Bytes.of(Golden.read("catalog-state"))));
         assertThat(eu.changes(0, 1_000)).isEqualTo(us.changes(0, 1_000));
         assertThat(eu.copyOf(SHOP)).isEqualTo(copy(2, 1));
         assertThat(eu.status(CatalogCommands.statusLine(SHOP + 2)).isDropped()).isTrue();

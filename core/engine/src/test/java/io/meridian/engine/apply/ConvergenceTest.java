@@ -15,10 +15,11 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.testing.Batches;
-import io.meridian.engine.testing.Suite;
 import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.testing.differential.Families;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,7 +253,7 @@ class ConvergenceTest {
     private static long recountedMemory(GroupState state) {
         long[] bytes = {0};
         for (int number = 0; number < GroupKeys.NUMBERS; number++) {
-            KeyspaceView keys = state.keys().view(0, number, 0, 0, 0);
+            KeyspaceView keys = NumberedView.forQuery(state.keys(), 0, number, 0, 0, 0);
             keys.forEach((key, _) -> {
                 bytes[0] += keys.memoryOf(key).orElseThrow();
                 return true;

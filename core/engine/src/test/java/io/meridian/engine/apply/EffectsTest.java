@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -207,6 +208,7 @@ class EffectsTest {
 
     /** An entry may have a thousand short scripts, each publishing a large generated message. */
     @Test
+    @Tag("long")
     void theMessagesOfOneEntryAreBounded() {
         String script =
                 "local s = string.rep('x', 1000000) for i = 1, 60 do redis.pcall('PUBLISH', 'c', s) end return 1";

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -171,6 +172,7 @@ class EntryBoundsTest {
                 "ZRANGESTORE t z 0 -1",
                 "GEOSEARCHSTORE t z FROMLONLAT -180 -85 BYRADIUS 10 km"
             })
+    @Tag("long")
     void anOversizedValueIsRejectedBeforeItIsBuilt(String store) {
         int memberBytes = 1 << 20;
         SetValue set = new SetValue(1);
@@ -304,6 +306,7 @@ class EntryBoundsTest {
     }
 
     @Test
+    @Tag("long")
     void popsAreBounded() {
         int most = 1 << 20;
         ListValue list = new ListValue();

@@ -17,6 +17,7 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.Victims;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.dump.ImportCommands;
+import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.testing.Batches;
 import java.io.IOException;
@@ -387,8 +388,7 @@ class EvictionTest {
                         .orElseThrow()
                         .idleSeconds())
                 .isEqualTo(300);
-        assertThat(state.keys()
-                        .view(0, 0, 1_000, 1_000, 1)
+        assertThat(NumberedView.forQuery(state.keys(), 0, 0, 1_000, 1_000, 1)
                         .accessOf(Bytes.of("k"))
                         .orElseThrow()
                         .idleSeconds())

@@ -48,7 +48,7 @@ class ExecutionTest {
         rows.add(RUN);
         rows.add(CALL);
         rows.add(GENERIC.write("OPTIONS", -1, KeySpec.NONE, "1.0.0", args -> options(args, table)));
-        return new CommandTable(rows, table.levels(), table.values());
+        return new CommandTable(rows, table.levels(), table.values(), AllCommands.PARTS);
     }
 
     private static Command.Mutation options(Args args, CommandTable table) {

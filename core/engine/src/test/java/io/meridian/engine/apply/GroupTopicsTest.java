@@ -15,15 +15,17 @@ import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.family.topic.TestTopics;
-import io.meridian.engine.keyspace.GroupTopics;
+import io.meridian.engine.keyspace.Flushes;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.queue.QueuePart;
 import io.meridian.engine.queue.inspect.ReadOverview;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.usage.TopicUsage;
 import java.io.IOException;
@@ -126,7 +128,7 @@ class GroupTopicsTest {
         assertThat(new ReadOverview().run(QueueCommands.stateOf(view)).memoryBytes())
                 .isZero();
         assertThat(state.changeRestored(0, QueueCommands::pauseRestored)).isFalse();
-        view.forEachQueue((_, database) -> fail("reports a queue in database " + database));
+        view.part(QueuePart.class).forEachServed((_, database) -> fail("reports a queue in database " + database));
     }
 
     @Test
@@ -202,7 +204,7 @@ class GroupTopicsTest {
         assertThat(!isAsleep || new SleepingReplica(state, true).sleep(0)).isTrue();
         long version = state.topics().segmentsVersion();
 
-        state.keys().flushes().dropDatabase(0);
+        new Flushes(state.keys()).dropDatabase(0);
 
         assertThat(state.topics().segmentsVersion()).isGreaterThan(version);
         assertThat(state.topics().segments()).isEmpty();

@@ -18,6 +18,7 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.queue.Publish;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.family.queue.TestQueue;
+import io.meridian.engine.keyspace.Flushes;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Key;
@@ -161,7 +162,7 @@ class HiddenKeysTest {
             publishDelayed();
             assertThat(!isAsleep || replica.sleep(0)).isTrue();
 
-            state.keys().flushes().dropDatabase(0);
+            new Flushes(state.keys()).dropDatabase(0);
 
             assertThat(view().alarms().earliest(_ -> false)).isEqualTo(Alarms.NEVER);
             assertThat(List.of(state.memoryBytes(), state.size())).containsOnly(0L);

@@ -11,6 +11,7 @@ import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.LegacyEntries;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.keyspace.NumberedKeyspace;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -70,8 +71,8 @@ final class LegacyReplayTest {
     void replicasThatRecordedFlushesDifferentlyAreEqualAfterTheFirstNewEntry() throws IOException {
         GroupState one = load(LOG.getLast().bytes().toArray());
         GroupState other = load(LOG.getLast().bytes().toArray());
-        one.keys().keyspace(0, 15, 0, 0).swapWith(14);
-        var _ = other.keys().keyspace(0, 15, 0, 0);
+        NumberedKeyspace.forMutation(one.keys(), 0, 15, 0, 0).swapWith(14);
+        var _ = NumberedKeyspace.forMutation(other.keys(), 0, 15, 0, 0);
         assertThat(one.digest()).isNotEqualTo(other.digest());
         GroupState restarted = savedAndLoaded(one);
         EntryWriter entry = new EntryWriter();

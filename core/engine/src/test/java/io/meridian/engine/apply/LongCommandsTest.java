@@ -24,22 +24,33 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on huge values report their work early enough that other clients are not held up. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LongCommandsTest {
     private static final int ELEMENTS = 12_000;
     private static final int PER_COMMAND = 1000;
 
-    private final Entries entries = new Entries();
-    private final GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 2);
+    private Entries entries = new Entries();
+    private GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 2);
     private int sequence;
+    private int sequenceWhenFilled = -1;
     private int timesAdmitted;
 
+    /** Most tests only read, so the state is built again only after a test has applied an entry. */
     @BeforeEach
     void fill() {
+        if (sequence == sequenceWhenFilled) {
+            return;
+        }
+        entries = new Entries();
+        state = GroupState.initialized(AllCommands.TABLE, 1, 2);
+        sequence = 0;
+        timesAdmitted = 0;
         fill("SADD set", i -> "m" + i);
         fill("ZADD zset", i -> i + " m" + i);
         fill("HSET hash", i -> "m" + i + " v");
@@ -56,6 +67,7 @@ class LongCommandsTest {
         run("JSON.SET doc $ "
                 + IntStream.range(0, ELEMENTS).mapToObj(Integer::toString).collect(Collectors.joining(",", "[", "]")));
         run("SADD small m1 m2", "SETRANGE string 1000000 x", "GEOADD places 1 1 m1");
+        sequenceWhenFilled = sequence;
     }
 
     private void fill(String command, IntFunction<String> element) {

@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
  * Prints the heap bytes per key, and the time to save and load a snapshot. This is a program, not a test.
  *
  * <p>Run it with the server's flags, above all {@code -XX:+UseCompactObjectHeaders}: {@code java
- * -XX:+UseCompactObjectHeaders -cp engine/target/classes:engine/target/test-classes
+ * -XX:+UseCompactObjectHeaders -cp core/engine/target/classes:core/engine/target/test-classes
  * io.meridian.engine.apply.MemoryPerKey [keys]}.
  */
 public final class MemoryPerKey {

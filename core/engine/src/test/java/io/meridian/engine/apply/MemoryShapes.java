@@ -122,7 +122,7 @@ public final class MemoryShapes {
         GroupState state = GroupState.initialized(AllCommands.TABLE, 42, 1);
         for (int i = 0; i < count; i++) {
             Bytes digest = Bytes.of(String.format("%040d", i));
-            state.keys().auxiliary().scriptsToChange(0).load(digest, Bytes.of(text.apply(i)));
+            state.keys().core().scripts().toChange(0).load(digest, Bytes.of(text.apply(i)));
         }
         long used = usedBytes() - before;
         System.out.println(name + "\t" + state.memoryBytes() + "\t" + used);

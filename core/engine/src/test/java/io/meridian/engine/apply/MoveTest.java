@@ -30,6 +30,7 @@ import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.testing.differential.Families;
 import io.meridian.engine.value.ValueTypes;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
@@ -39,9 +40,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves keys between two groups with the mover's steps, while clients change them. */
@@ -176,8 +180,13 @@ class MoveTest {
         outbound.close();
     }
 
+    static LongStream seeds() {
+        return Suite.seeds(1, 4);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
+    @Tag("scaled")
     void writesDuringTheMoveArrive(long seed) {
         Draw draw = new Draw(seed);
         for (int i = 0; i < 3_000; i++) {

@@ -19,9 +19,9 @@ import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.testing.Allocated;
 import io.meridian.engine.testing.Batches;
 import io.meridian.engine.testing.CommandLine;
-import io.meridian.engine.testing.Suite;
 import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.testing.differential.Families;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +121,7 @@ final class RollbackTest {
                 .forEach(text -> assertThat(run(text)).isNotInstanceOf(Reply.Failure.class));
     }
 
-    private static Digest finish(SnapshotCursor cursor) {
+    static Digest finish(SnapshotCursor cursor) {
         Digest.Sum sum = new Digest.Sum();
         for (boolean more = true; more; cursor.digest(sum)) {
             more = cursor.take(SnapshotCursor.BLOCK_BYTES);

@@ -21,7 +21,8 @@ import java.util.Objects;
  *
  * <p>An operation that takes over ten times as long as the plain loop, which is printed first, is undercharged: a
  * script full of it stalls its group that much longer. An argument selects the loops that contain it: {@code java -cp
- * engine/target/classes:lua/target/classes:engine/target/test-classes io.meridian.engine.apply.ScriptSteps [filter]}.
+ * core/engine/target/classes:core/lua/target/classes:core/engine/target/test-classes
+ * io.meridian.engine.apply.ScriptSteps [filter]}.
  */
 public final class ScriptSteps {
     private static final long MIN_NANOS = 10_000_000;

@@ -98,6 +98,7 @@ final class ScriptsOfOneEntryTest {
     }
 
     @Test
+    @Tag("long")
     void runawayScriptsShareOneBudgetAndReadersRunInBetween() {
         AtomicInteger passes = new AtomicInteger();
         state.readers(new ReaderGate() {

@@ -14,6 +14,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.keyspace.Flushes;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.testing.Golden;
@@ -177,7 +178,7 @@ class SleepFileTest {
     void aSleepingDatabaseIsDroppedWithoutWaking() {
         sleep();
 
-        replica.state.keys().flushes().dropDatabase(0);
+        new Flushes(replica.state.keys()).dropDatabase(0);
 
         assertThat(new long[] {
                     replica.wakes,

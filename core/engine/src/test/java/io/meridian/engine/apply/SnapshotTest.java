@@ -18,9 +18,9 @@ import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.list.ListValue;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.testing.Golden;
-import io.meridian.engine.testing.Suite;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
+import io.meridian.testkit.Suite;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Saves snapshots while the state changes, and loads them again. */
 class SnapshotTest {
-    private static final int INTERLEAVINGS = 1000;
+    private static final int INTERLEAVINGS = Suite.scaled(250, 1000);
 
     private final Entries entries = new Entries();
     private long millis = 1000;
@@ -131,7 +131,7 @@ class SnapshotTest {
             case 7 -> space.remove(key);
             case 8 -> space.expire(key, expiry);
             case 9 -> rename(space, key, Bytes.of("key" + random.nextInt(keys)));
-            case 10 -> state.keys().expireUpTo(millis, random.nextInt(4));
+            case 10 -> state.activeExpiry().run(millis, random.nextInt(4));
             case 11 -> write(space, key, random);
             default -> {
                 if (random.nextInt(8) == 0) {
@@ -391,7 +391,7 @@ class SnapshotTest {
         list.pushLast(Bytes.of("a"));
         list.pushLast(Bytes.of("b"));
         space.put(Bytes.of("list"), list, 900);
-        state.keys().auxiliary().scriptsToChange(0).load(Bytes.of("digest"), Bytes.of("return 1"));
+        state.keys().core().scripts().toChange(0).load(Bytes.of("digest"), Bytes.of("return 1"));
         space.usersToChange().put(Bytes.of("anna"), AclUser.NEW, Map.of());
         return state;
     }

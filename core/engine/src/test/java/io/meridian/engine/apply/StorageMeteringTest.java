@@ -404,7 +404,7 @@ class StorageMeteringTest {
         ByteWriter out = new ByteWriter(256);
         outbound.takeRound(us.millis()).writeTo(out);
         copy(us, eu, outbound);
-        eu.state.keys().auxiliary().frozen(0).accept(out);
+        eu.state.keys().parts().frozen(0).accept(out);
 
         Golden.assertSame("usage-3", out.toBytes());
     }

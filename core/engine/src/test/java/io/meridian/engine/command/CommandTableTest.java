@@ -151,7 +151,7 @@ class CommandTableTest {
     void duplicateNamesAreRejected() {
         List<Command> rows = List.of(StringCommands.ALL.getFirst(), StringCommands.ALL.getFirst());
 
-        assertThatThrownBy(() -> new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES))
+        assertThatThrownBy(() -> new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES, AllCommands.PARTS))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -159,7 +159,7 @@ class CommandTableTest {
     void anUnknownFeatureLevelIsRejected() {
         List<Command> rows = List.of(StringCommands.ALL.getFirst().atLevel(FeatureLevels.KNOWN.highest() + 1));
 
-        assertThatThrownBy(() -> new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES))
+        assertThatThrownBy(() -> new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES, AllCommands.PARTS))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -167,7 +167,7 @@ class CommandTableTest {
     void aSubcommandWithoutItsContainerIsRefused() {
         List<Command> rows = List.of(table.named("CLIENT|ID").orElseThrow());
 
-        assertThatThrownBy(() -> new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES))
+        assertThatThrownBy(() -> new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES, AllCommands.PARTS))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("CLIENT");
     }
@@ -178,7 +178,7 @@ class CommandTableTest {
         List<Command> rows =
                 List.of(table.named("GET").orElseThrow(), table.named("CLIENT").orElseThrow());
 
-        CommandTable other = new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES);
+        CommandTable other = new CommandTable(rows, FeatureLevels.KNOWN, AllCommands.VALUES, AllCommands.PARTS);
 
         assertThat(other.commands()).extracting(row -> row.spec().id()).containsExactly(0, 1);
         assertThat(other.commands()).noneMatch(row -> row.spec().isContainer());

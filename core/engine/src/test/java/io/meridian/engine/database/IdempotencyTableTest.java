@@ -8,6 +8,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.IdempotencyTable.Request;
 import io.meridian.engine.memory.MemoryAccount;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long idempotency keys are kept, and how much memory they take. */
@@ -41,6 +42,7 @@ final class IdempotencyTableTest {
 
     /** Otherwise a client that sends many requests could cause other clients' retries to be applied twice. */
     @Test
+    @Tag("long")
     void aFullTableRejectsNewKeysInsteadOfDroppingRecentOnes() {
         for (int i = 0; i < IdempotencyTable.KEYS_MAX; i++) {
             assertThat(table.isFull(memoryBytesMax)).isFalse();

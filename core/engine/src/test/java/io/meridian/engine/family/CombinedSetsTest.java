@@ -82,6 +82,7 @@ class CombinedSetsTest {
         "ZINTERCARD 10000 @, 100000",
         "ZDIFFSTORE t 10001 c @, 1"
     })
+    @Tag("long")
     void repeatedSetIsScannedOnce(String line, int members) {
         fill("a", 0, 100_000);
         fill("b", line.contains("UNION") ? 100_000 : 0, line.contains("UNION") ? 200_000 : 100_000);

@@ -3,37 +3,29 @@ package io.meridian.engine.family;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.command.Flag;
+import io.meridian.testkit.ReferencePage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class CompatibilityPageTest {
-    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "..", "docs", "compatibility.md");
-
     @Test
     void pageIsUpToDate() throws IOException {
-        String page = CompatibilityPage.render(notes());
-
-        if (System.getProperty("docs.update") != null) {
-            Files.writeString(PAGE, page);
-        }
-
-        assertThat(PAGE)
-                .as("docs/compatibility.md is out of date: run this test with -Ddocs.update")
-                .content()
-                .isEqualTo(page);
+        ReferencePage.check("commands.md", CompatibilityPage.render(notes()));
     }
 
     @Test
-    void everyNoteBelongsToACommand() throws IOException {
+    void everyNoteBelongsToAListedCommand() throws IOException {
         assertThat(notes().keySet())
-                .allSatisfy(name ->
-                        assertThat(AllCommands.TABLE.named(name)).as(name).isPresent());
+                .allSatisfy(name -> assertThat(AllCommands.TABLE.named(name))
+                        .as(name)
+                        .hasValueSatisfying(command -> assertThat(command.spec().has(Flag.FROM_NODES))
+                                .as(name)
+                                .isFalse()));
     }
 
     /** Reads compatibility-notes.txt. Each line has a command name, two or more spaces, and its differences. */

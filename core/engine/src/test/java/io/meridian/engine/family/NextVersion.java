@@ -49,7 +49,7 @@ public final class NextVersion {
         rows.add(STRING.read("LOOK", 2, key(1), "99.0.0", NextVersion::look).atLevel(LEVEL));
         List<String> versions = new ArrayList<>(FeatureLevels.KNOWN.versions());
         versions.add("99.1.0");
-        return new CommandTable(rows, new FeatureLevels(versions), AllCommands.VALUES);
+        return new CommandTable(rows, new FeatureLevels(versions), AllCommands.VALUES, AllCommands.PARTS);
     }
 
     private static boolean isDryRun(Command command) {

@@ -7,8 +7,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.packed.Slabs;
-import io.meridian.engine.testing.Suite;
 import io.meridian.engine.value.StringValue;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The expiry index follows its table's slots as they change size, move within the slabs, and leave them. */
@@ -35,6 +36,7 @@ class ExpiryIndexTest {
     }
 
     @Test
+    @Tag("scaled")
     void staysSortedUnderOverwritesAndReloads() {
         long seed = Suite.firstSeed();
         System.out.println("seed " + seed);

@@ -108,7 +108,7 @@ class KeyTableTest {
     void cursorsAndRandomPicksDoNotDependOnTheTablesHistory() {
         GroupKeys grown = filled(20_000, new Random(5));
         for (int i = 500; i < 20_000; i++) {
-            grown.keyspace(0, 0, 0, 0).remove(Bytes.of("key" + i));
+            NumberedKeyspace.forMutation(grown, 0, 0, 0, 0).remove(Bytes.of("key" + i));
         }
         GroupKeys fresh = filled(500, new Random(6));
 
@@ -116,15 +116,15 @@ class KeyTableTest {
         do {
             List<Bytes> one = new ArrayList<>();
             List<Bytes> other = new ArrayList<>();
-            long next = grown.view(0, 0, 0, 0, 0).scan(cursor, 7, (key, _) -> one.add(key));
-            assertThat(fresh.view(0, 0, 0, 0, 0).scan(cursor, 7, (key, _) -> other.add(key)))
+            long next = NumberedView.forQuery(grown, 0, 0, 0, 0, 0).scan(cursor, 7, (key, _) -> one.add(key));
+            assertThat(NumberedView.forQuery(fresh, 0, 0, 0, 0, 0).scan(cursor, 7, (key, _) -> other.add(key)))
                     .isEqualTo(next);
             assertThat(other).isEqualTo(one).hasSizeGreaterThanOrEqualTo(next == 0 ? 0 : 7);
             cursor = next;
         } while (cursor != 0);
         for (int seed = 0; seed < 500; seed++) {
-            assertThat(fresh.view(0, 0, 0, 0, seed).randomKey())
-                    .isEqualTo(grown.view(0, 0, 0, 0, seed).randomKey());
+            assertThat(NumberedView.forQuery(fresh, 0, 0, 0, 0, seed).randomKey())
+                    .isEqualTo(NumberedView.forQuery(grown, 0, 0, 0, 0, seed).randomKey());
         }
     }
 
@@ -134,7 +134,9 @@ class KeyTableTest {
         int[] picked = new int[100];
 
         for (int i = 0; i < 100_000; i++) {
-            Bytes key = keys.view(0, 0, 0, 0, EntryContext.mix(i)).randomKey().orElseThrow();
+            Bytes key = NumberedView.forQuery(keys, 0, 0, 0, 0, EntryContext.mix(i))
+                    .randomKey()
+                    .orElseThrow();
             picked[Integer.parseInt(key.slice(3, key.length()).toString())]++;
         }
 
@@ -147,10 +149,12 @@ class KeyTableTest {
     void anInvalidCursorEndsTheScan() {
         GroupKeys keys = filled(100, new Random(8));
 
-        assertThat(keys.view(0, 0, 0, 0, 0).scan(-1, 10, (_, _) -> true)).isZero();
-        assertThat(keys.view(0, 0, 0, 0, 0).scan(KeyTable.TAG_END, 10, (_, _) -> true))
+        assertThat(NumberedView.forQuery(keys, 0, 0, 0, 0, 0).scan(-1, 10, (_, _) -> true))
                 .isZero();
-        assertThat(keys.view(0, 0, 0, 0, 0).scan(0, 0, (_, _) -> true)).isPositive();
+        assertThat(NumberedView.forQuery(keys, 0, 0, 0, 0, 0).scan(KeyTable.TAG_END, 10, (_, _) -> true))
+                .isZero();
+        assertThat(NumberedView.forQuery(keys, 0, 0, 0, 0, 0).scan(0, 0, (_, _) -> true))
+                .isPositive();
     }
 
     /** Keys 0 to count, added in random order. */
@@ -161,7 +165,8 @@ class KeyTableTest {
             order.add(random.nextInt(order.size() + 1), i);
         }
         for (int i : order) {
-            keys.keyspace(0, 0, 0, 0).put(Bytes.of("key" + i), new StringValue(VALUE), KeyspaceView.NEVER);
+            NumberedKeyspace.forMutation(keys, 0, 0, 0, 0)
+                    .put(Bytes.of("key" + i), new StringValue(VALUE), KeyspaceView.NEVER);
         }
         return keys;
     }

@@ -4,8 +4,8 @@ package io.meridian.engine.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.testing.Suite;
 import io.meridian.engine.value.StringValue;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -40,7 +40,7 @@ class KeyspaceModelTest {
         for (int phase = 0; phase < 6; phase++) {
             int keyCount = random.nextInt(2) == 0 ? 50 : 20_000;
             int putShare = random.nextInt(10, 95);
-            for (int i = 0; i < 20_000; i++) {
+            for (int i = 0; i < Suite.scaled(6_000, 20_000); i++) {
                 change(random, "k" + random.nextInt(keyCount), putShare);
             }
             compare();
@@ -49,7 +49,7 @@ class KeyspaceModelTest {
 
     @Test
     void massDeletionLeavesASmallTable() {
-        NumberedKeyspace space = keys.keyspace(0, 0, now, 0);
+        NumberedKeyspace space = NumberedKeyspace.forMutation(keys, 0, 0, now, 0);
         for (int i = 0; i < 100_000; i++) {
             space.put(Bytes.of("key" + i), new StringValue(Bytes.of("v")), KeyspaceView.NEVER);
         }
@@ -72,7 +72,7 @@ class KeyspaceModelTest {
         if (random.nextInt(2_000) == 0) {
             now += random.nextInt(500);
         }
-        NumberedKeyspace space = keys.keyspace(0, 0, now, random.nextLong());
+        NumberedKeyspace space = NumberedKeyspace.forMutation(keys, 0, 0, now, random.nextLong());
         Held held = model.get(key);
         boolean isThere = held != null && held.expiry > now;
         assertThat(space.exists(Bytes.of(key))).isEqualTo(isThere);
@@ -119,19 +119,19 @@ class KeyspaceModelTest {
                         .thenComparing(Map.Entry.comparingByKey()))
                 .limit(limit)
                 .toList();
-        assertThat(keys.expireUpTo(now, limit)).isEqualTo(ended.size());
+        assertThat(new ActiveExpiry(keys).run(now, limit)).isEqualTo(ended.size());
         ended.forEach(entry -> model.remove(entry.getKey()));
     }
 
     private void compare() {
-        NumberedView view = keys.view(0, 0, now, 0, 7);
+        NumberedView view = NumberedView.forQuery(keys, 0, 0, now, 0, 7);
         view.held().table.check();
         assertThat(view.size()).isEqualTo(model.size());
         assertThat(view.expiringSize())
                 .isEqualTo(model.values().stream()
                         .filter(held -> held.expiry != KeyspaceView.NEVER)
                         .count());
-        assertThat(keys.earliestExpiry())
+        assertThat(new ActiveExpiry(keys).nextDueMillis())
                 .isEqualTo(model.values().stream().mapToLong(Held::expiry).min().orElse(KeyspaceView.NEVER));
         TreeMap<String, Held> seen = new TreeMap<>();
         view.forEach((key, value) -> {
@@ -167,13 +167,13 @@ class KeyspaceModelTest {
         long cursor = 0;
         int added = 0;
         do {
-            cursor = keys.view(0, 0, now, 0, 0).scan(cursor, 10, (key, _) -> {
+            cursor = NumberedView.forQuery(keys, 0, 0, now, 0, 0).scan(cursor, 10, (key, _) -> {
                 seen.merge(key.toString(), 1, Integer::sum);
                 return true;
             });
             for (int i = random.nextInt(40); i > 0; i--) {
                 if (random.nextBoolean() && leaving.hasNext()) {
-                    keys.keyspace(0, 0, now, 0).remove(Bytes.of(leaving.next()));
+                    NumberedKeyspace.forMutation(keys, 0, 0, now, 0).remove(Bytes.of(leaving.next()));
                 } else if (seed % 2 == 0) {
                     put("new" + added++);
                 }
@@ -185,6 +185,7 @@ class KeyspaceModelTest {
     }
 
     private void put(String key) {
-        keys.keyspace(0, 0, now, 0).put(Bytes.of(key), new StringValue(Bytes.of("v")), KeyspaceView.NEVER);
+        NumberedKeyspace.forMutation(keys, 0, 0, now, 0)
+                .put(Bytes.of(key), new StringValue(Bytes.of("v")), KeyspaceView.NEVER);
     }
 }

@@ -138,7 +138,7 @@ class SnapshotPartTest {
         assertThat(snapshot.take(Integer.MAX_VALUE)).isFalse();
         assertThat(snapshot.retainedBytes()).isZero();
 
-        keys.flushes().clear(0, 0);
+        new Flushes(keys).clear(0, 0);
         assertThat(snapshot.retainedBytes()).as("it no longer holds the table").isZero();
     }
 
@@ -151,7 +151,7 @@ class SnapshotPartTest {
         long all = keys.memoryBytes();
         KeysSnapshot snapshot = keys.beginSnapshot();
         if (isFlushed) {
-            keys.flushes().clear(0, 0);
+            new Flushes(keys).clear(0, 0);
         } else {
             IntStream.range(0, 1000).forEach(i -> remove("key" + i));
         }
@@ -198,10 +198,11 @@ class SnapshotPartTest {
     }
 
     private void put(String key, String value) {
-        keys.keyspace(0, 0, 0, 0).put(Bytes.of(key), new StringValue(Bytes.of(value)), KeyspaceView.NEVER);
+        NumberedKeyspace.forMutation(keys, 0, 0, 0, 0)
+                .put(Bytes.of(key), new StringValue(Bytes.of(value)), KeyspaceView.NEVER);
     }
 
     private void remove(String key) {
-        keys.keyspace(0, 0, 0, 0).remove(Bytes.of(key));
+        NumberedKeyspace.forMutation(keys, 0, 0, 0, 0).remove(Bytes.of(key));
     }
 }

@@ -9,6 +9,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.testing.Allocated;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a table grows and shrinks; the tests of the value types cover the rest. */
@@ -64,6 +65,7 @@ final class FieldTableTest {
     }
 
     @Test
+    @Tag("long")
     void copiesOfALargeTableAndTheirOriginalChangeIndependently() {
         fill(LARGE);
         FieldTable copy = table.copy();

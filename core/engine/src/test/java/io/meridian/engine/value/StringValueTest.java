@@ -4,20 +4,28 @@ package io.meridian.engine.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 final class StringValueTest {
     /** Bytes that were handed out, and a copy taken at that time. */
     private record Given(Bytes bytes, Bytes copy) {}
 
+    static LongStream seeds() {
+        return Suite.seeds(1, 3);
+    }
+
     /** Writes in random order while slices, the whole content and frozen copies are held. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
+    @Tag("scaled")
     void bytesThatWereHandedOutNeverChange(long seed) {
         Random random = new Random(seed);
         StringValue value = new StringValue(Bytes.of(new byte[10_000]));

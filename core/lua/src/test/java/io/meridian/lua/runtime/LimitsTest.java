@@ -8,7 +8,9 @@ import io.meridian.lua.compiler.LuaCompiler;
 import io.meridian.lua.library.BasicLibrary;
 import io.meridian.lua.library.CoroutineLibrary;
 import io.meridian.lua.library.Libraries;
+import io.meridian.testkit.Suite;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,6 +70,7 @@ final class LimitsTest {
                 "local function f(...) return f(1, ...) end f()",
                 "xpcall(function() while true do end end, function() while true do end end)"
             })
+    @Tag("scaled")
     void endlessScriptAlwaysStopsAtTheSameInstruction(String script) {
         String first = runToLimit(script);
         assertThat(first).isNotEmpty();
@@ -80,7 +83,7 @@ final class LimitsTest {
         CoroutineLibrary.install(lua);
         lua.globals().set("math_huge", Double.POSITIVE_INFINITY);
         LuaFunction function = lua.load(LuaCompiler.compile(LuaString.of(script), "@user_script"));
-        lua.begin(STEPS, MEMORY);
+        lua.begin(Suite.scaled(1_000_000, (int) STEPS), MEMORY);
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         onSmallStack(() -> {
             try {

@@ -41,7 +41,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Connection commands: authentication, protocol version, database selection and CLIENT. */
 public final class ConnectionCommands {
-    /** Redis has no limit, but each connection stores three names. No known client comes near this. */
+    /**
+     * Limit (clients): Client name, library name and library version | {NAME_BYTES_MAX} each | Refused
+     *
+     * <p>Redis has no limit, but each connection stores three names. No known client comes near this.
+     */
     private static final int NAME_BYTES_MAX = 4096;
 
     private static final Flag[] HANDSHAKE = {

@@ -57,7 +57,12 @@ public final class ImportCommands {
     /** The reply to IMPORT-BEGIN EMPTY on a database that is not empty. */
     public static final Reply.Failure NOT_EMPTY = new Reply.Failure("ERR the database has keys or functions");
 
-    /** An import that is idle for this long is aborted; otherwise expiry and eviction would stay suspended forever. */
+    /**
+     * Limit (imports): Expired or evictable keys kept during an import | Until the import ends, or has been silent for
+     * {TIMEOUT_MILLIS} | They are removed
+     *
+     * <p>The import is then aborted; otherwise expiry and eviction would stay suspended forever.
+     */
     public static final long TIMEOUT_MILLIS = 3_600_000;
 
     /** After this many work units, the remaining commands are left for the next MERIDIAN IMPORT. */

@@ -28,14 +28,11 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
-import io.meridian.engine.segment.BatchHeader;
-import io.meridian.engine.segment.Segment;
-import io.meridian.engine.segment.SegmentKeyspace;
+import io.meridian.engine.topic.GroupTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,12 +70,7 @@ public final class RestoreCommands {
 
     private RestoreCommands() {}
 
-    /**
-     * The commands.
-     *
-     * @param onRestored adapt the hidden keys that a restore has loaded, in the step that admits clients again
-     */
-    public static List<Command> all(List<Consumer<Keyspace>> onRestored) {
+    public static List<Command> all() {
         Stream<Command> staging = Stream.<Command>of(
                         // Unlike LOAD it is not flagged RUNS_COMMANDS, which would wake the database.
                         MERIDIAN.write(
@@ -102,7 +94,7 @@ public final class RestoreCommands {
                                         3,
                                         KeySpec.NONE,
                                         STAGING_SINCE,
-                                        args -> swap(args, onRestored),
+                                        RestoreCommands::swap,
                                         RELEASE)
                                 .onReplay(Replay.BARRIER))
                 .map(command -> command.atLevel(FeatureLevels.LEVEL_4));
@@ -132,7 +124,7 @@ public final class RestoreCommands {
                                         4,
                                         KeySpec.NONE,
                                         SINCE,
-                                        args -> unlock(args, onRestored),
+                                        RestoreCommands::unlock,
                                         RELEASE)
                                 .onReplay(Replay.BARRIER),
                         MERIDIAN.read(
@@ -304,11 +296,14 @@ public final class RestoreCommands {
             });
         }
         return number == BATCH_NUMBER && line.count() == 2
-                ? importing.restoreHidden(keys -> append(keys, line.bytesAt(0), line.bytesAt(1)))
+                ? importing.restoreHidden(
+                        keys -> keys.part(GroupTopics.class).restoreBatch(keys, line.bytesAt(0), line.bytesAt(1))
+                                ? Reply.OK
+                                : BAD_BATCH)
                 : importing.replay(number, line);
     }
 
-    private static Reply extend(SegmentKeyspace keys, Bytes key, Bytes part) {
+    private static Reply extend(HiddenKeyspace keys, Bytes key, Bytes part) {
         Bytes start = Objects.requireNonNullElse(keys.get(key), Bytes.EMPTY);
         int length = Math.addExact(start.length(), part.length());
         keys.reserve(length);
@@ -319,29 +314,12 @@ public final class RestoreCommands {
         return Reply.OK;
     }
 
-    /** The row grows with the file, so that no snapshot or backup meanwhile names bytes that do not exist. */
-    private static Reply append(SegmentKeyspace keys, Bytes key, Bytes batch) {
-        Bytes row = key.isEmpty() || (key.at(0) & 0xFF) != Segment.TABLE.tag() ? null : keys.get(key);
-        try {
-            BatchHeader header = BatchHeader.of(batch);
-            if (row == null || header.totalBytes() != batch.length()) {
-                return BAD_BATCH;
-            }
-            Segment before = Segment.TABLE.codec().decode(row);
-            var _ = keys.put(key, Segment.TABLE.codec().encode(before.with(header)));
-            keys.append(before, header, batch.slice(BatchHeader.BYTES, batch.length()));
-            return Reply.OK;
-        } catch (CorruptBytesException _) {
-            return BAD_BATCH;
-        }
-    }
-
-    private static Mutation unlock(Args args, List<Consumer<Keyspace>> onRestored) {
+    private static Mutation unlock(Args args) {
         long id = args.longAt(2);
         long commands = args.longAt(3);
         return (keys, _) -> {
             RestoreLock now = lockOf(keys);
-            return now.isAt(id, Stage.LOADING) && now.commands() == commands ? complete(keys, onRestored) : reply(now);
+            return now.isAt(id, Stage.LOADING) && now.commands() == commands ? complete(keys) : reply(now);
         };
     }
 
@@ -356,23 +334,23 @@ public final class RestoreCommands {
         };
     }
 
-    private static Mutation swap(Args args, List<Consumer<Keyspace>> onRestored) {
+    private static Mutation swap(Args args) {
         long id = args.longAt(2);
         return (keys, _) -> {
             if (!lockOf(keys).isAt(id, Stage.PREPARED)) {
                 return reply(lockOf(keys));
             }
             keys.replaceWithStaged();
-            return complete(keys, onRestored);
+            return complete(keys);
         };
     }
 
-    private static Reply complete(Keyspace keys, List<Consumer<Keyspace>> onRestored) {
+    private static Reply complete(Keyspace keys) {
         RestoreLock now = lockOf(keys);
         Reply released = release(keys, now.at(Stage.RESTORED, now.commands()));
         KeyOwnership partial = keys.partialOwnership();
         if (keys.hiddenBytes() > 0 && (partial == null || partial.isMain())) {
-            onRestored.forEach(adapt -> adapt.accept(keys));
+            keys.adaptRestored();
         }
         return released;
     }

@@ -9,6 +9,7 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.rdb.RdbReader;
 import java.util.Optional;
 
@@ -36,7 +37,7 @@ public final class ValueCheck {
         GroupKeys group = new GroupKeys(0);
         group.featureLevel(groupLevel);
         // At time 0 no hash field has expired, which matches how imported commands run.
-        this.keys = group.view(0, 0, 0, 0, 0);
+        this.keys = NumberedView.forQuery(group, 0, 0, 0, 0, 0);
         this.memoryBytesMax = memoryBytesMax;
     }
 

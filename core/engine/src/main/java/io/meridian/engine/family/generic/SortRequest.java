@@ -24,7 +24,12 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** A parsed SORT command (sort.c, sortCommandGeneric). */
+/**
+ * A parsed SORT command (sort.c, sortCommandGeneric).
+ *
+ * <p>Limit (commands): Work caused by a short command ({@code SORT}, patterns, JSON paths, {@code LCS}, {@code BITOP},
+ * {@code SUNIONCARD}) | A separate limit for each [command](commands.md) | The command is refused
+ */
 final class SortRequest {
     /**
      * The maximum number of elements that one command sorts, and of keys that its GETs look up: a few hundred

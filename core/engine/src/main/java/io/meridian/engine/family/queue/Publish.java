@@ -15,7 +15,10 @@ import java.util.List;
 /** Publishes a batch, completely or not at all. The result has the receipts of each publication. */
 @Replay.As(Replay.REPLAYED)
 public record Publish(List<Publication> publications) implements QueueOperation.Write<List<List<Receipt>>> {
-    /** How many messages a batch may create, counting each endpoint of a URL group. */
+    /**
+     * Limit (messages): Batch: messages | {MESSAGES_MAX}, counting each endpoint of a URL group | 412
+     * {@code maxBatchMessages}; nothing is stored
+     */
     public static final int MESSAGES_MAX = 1_000;
 
     @Override

@@ -22,6 +22,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.queue.QueuePart;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.Totals;
 import io.meridian.engine.queue.model.DailyCounts;
@@ -145,7 +146,7 @@ public final class QueueClientCommands {
         add(fields, "delivered-today", today.delivered());
         add(fields, "failed-today", today.failed());
         add(fields, "canceled-today", today.canceled());
-        add(fields, "memory-bytes", keys.hiddenKeys().queueBytes());
+        add(fields, "memory-bytes", keys.hiddenKeys().memoryBytes(QueuePart.class));
         return new Reply.Pairs(fields);
     }
 

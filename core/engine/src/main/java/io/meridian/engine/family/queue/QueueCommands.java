@@ -13,13 +13,16 @@ import io.meridian.engine.family.operation.OperationCommands;
 import io.meridian.engine.family.operation.OperationCommands.Kind;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.part.DatabasePart;
+import io.meridian.engine.part.PartContext;
 import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.QueuePart;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.RestoreOperations;
 import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.script.ScriptBudget;
-import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.List;
 import java.util.Optional;
 
@@ -64,8 +67,13 @@ public final class QueueCommands {
         return new QueueState(keys.hiddenKeys(), QueueOperations.EXTENSIONS);
     }
 
+    /** The queue's part of a group. Every kind of restore pauses it. */
+    public static DatabasePart newPart(PartContext group) {
+        return new QueuePart(group, (keys, _) -> pauseRestored(keys));
+    }
+
     /** Applies {@link RestoreOperations.PauseRestored}, and returns its result. */
-    public static boolean pauseRestored(MeteredKeyspace keys) {
+    public static boolean pauseRestored(HiddenKeyspace keys) {
         return new QueueState(keys, QueueOperations.EXTENSIONS)
                 .apply(new RestoreOperations.PauseRestored(), Optional.empty());
     }

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A thread-safe LRU cache of compiled scripts. It is local to the process and not replicated. */
 final class CompiledScripts {
-    /** The cache's maximum heap size: a sixteenth of the smallest heap that a node runs with. */
+    /**
+     * Limit (storage): Compiled scripts, per process | {BYTES_MAX} of heap | Recompiled on use
+     *
+     * <p>That is a sixteenth of the smallest heap that a node runs with.
+     */
     private static final long BYTES_MAX = 32L << 20;
 
     // In LRU order, least recently used first.

@@ -22,7 +22,13 @@ final class RedisLibrary {
     private static final int WARNING = 3;
     private static final int ALL_REPLICATION = 3;
 
-    /** The maximum length of a logged line, the same as Redis' LOG_MAX_LEN. */
+    /**
+     * Limit (transactions): Script: {@code redis.log} output | {LINE_LENGTH_MAX} characters per line,
+     * {ScriptHost.LOG_LINES_MAX} lines per run, and {ScriptLines.LINES_PER_SECOND} lines per second in total | Dropped;
+     * the log says how many
+     *
+     * <p>The length is Redis' LOG_MAX_LEN.
+     */
     private static final int LINE_LENGTH_MAX = 1_024;
 
     private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");

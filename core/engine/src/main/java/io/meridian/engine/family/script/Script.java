@@ -22,6 +22,7 @@ import java.util.HexFormat;
  * @param flags the flags in its shebang
  */
 record Script(Bytes digest, Bytes text, Program program, ScriptFlags flags) {
+    /** Limit (transactions): Script: source | {BYTES_MAX} | Refused */
     static final int BYTES_MAX = 512 << 10;
 
     static final int DIGEST_LENGTH = 40;

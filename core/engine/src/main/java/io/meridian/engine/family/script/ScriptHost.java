@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptHost {
     /**
-     * The maximum memory that a script may hold; at feature level 1 its garbage counts too. Changing it needs a new
-     * feature level.
+     * Limit (transactions): Script: live Lua memory | {MEMORY_MAX:bytes} | The script fails, and is rolled back
+     *
+     * <p>At feature level 1 its garbage counts too. Changing it needs a new feature level.
      */
     private static final long MEMORY_MAX = 64L << 20;
 

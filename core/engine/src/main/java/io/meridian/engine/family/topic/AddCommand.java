@@ -11,6 +11,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.CommandPolicy;
 import io.meridian.engine.topic.model.TopicLimits;
@@ -87,7 +88,8 @@ final class AddCommand implements Command.Essential {
     @Override
     public Command.Mutation rehearsed() {
         return (keys, _) -> {
-            int neededPartitions = keys.topics().totals(keys.database()).partitions() + policy.createdPartitions();
+            int neededPartitions =
+                    keys.part(GroupTopics.class).totals(keys.database()).partitions() + policy.createdPartitions();
             return apply(keys, new TopicLimits(Math.max(policy.limits().partitions(), neededPartitions), 0));
         };
     }

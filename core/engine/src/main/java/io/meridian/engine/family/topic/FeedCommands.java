@@ -25,7 +25,11 @@ import java.util.stream.Stream;
 
 /** The subcommands of TOPIC.FEED, which manage a database's change feeds. */
 final class FeedCommands {
-    /** Each change of a key is matched against all feeds. Changing these limits needs a feature level. */
+    /**
+     * Limit (feeds): Change feeds of a database | {FEEDS_MAX}, with patterns of {PATTERN_BYTES_MAX} | {@code ERR}
+     *
+     * <p>Each change of a key is matched against all feeds. Changing these limits needs a feature level.
+     */
     private static final int FEEDS_MAX = 16;
 
     private static final int PATTERN_BYTES_MAX = 256;

@@ -10,8 +10,10 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.family.operation.OperationCommands;
 import io.meridian.engine.family.operation.OperationCommands.Kind;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.part.DatabasePart;
+import io.meridian.engine.part.PartContext;
 import io.meridian.engine.script.ScriptBudget;
-import io.meridian.engine.segment.SegmentKeyspace;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
@@ -76,9 +78,21 @@ public final class TopicCommands {
         return new TopicState(keys.hiddenKeys(), limits, TopicOperations.EXTENSIONS);
     }
 
-    /** Adapts the topics that a restore has loaded into a running database, whose clients have seen later states. */
-    public static void afterRestore(KeyspaceView keys) {
-        TopicState state = stateOf(keys, TopicLimits.DEFAULT);
+    /** The topics' part of a group. */
+    public static DatabasePart newPart(PartContext group) {
+        return new GroupTopics(group, (keys, restore) -> {
+            TopicState state = new TopicState(keys, TopicLimits.DEFAULT, TopicOperations.EXTENSIONS);
+            switch (restore) {
+                case DATABASE -> afterDatabaseRestore(state);
+                // Unlike ClaimGroups, this applies at any feature level.
+                case GROUP -> CoordinatorOperations.removeMembers(state);
+                case GROUP_WITH_SOME_ROWS -> {}
+            }
+            return false;
+        });
+    }
+
+    private static void afterDatabaseRestore(TopicState state) {
         if (state.totals().lastNumber() > 0) {
             var _ = state.apply(new RaiseEpoch());
             // The backup may have the token of the running coordinator, which remembers the replaced groups.
@@ -88,14 +102,6 @@ public final class TopicCommands {
                 state.maintainBy(state.nowMillis());
             }
         }
-    }
-
-    /**
-     * Removes the members of consumer groups from the hidden keys of a restored cluster's database, at any feature
-     * level; see {@link CoordinatorOperations.ClaimGroups}.
-     */
-    public static void removeRestoredMembers(SegmentKeyspace keys) {
-        CoordinatorOperations.removeMembers(new TopicState(keys, TopicLimits.DEFAULT, TopicOperations.EXTENSIONS));
     }
 
     private static Command.Query read(Args args) {

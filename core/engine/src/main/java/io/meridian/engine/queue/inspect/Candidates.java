@@ -18,7 +18,11 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Finds the keys that a search must visit: by id or by time where its filter allows, and otherwise all. */
+/**
+ * Finds the keys that a search must visit: by id or by time where its filter allows, and otherwise all.
+ *
+ * <p>Limit (queue-steps): {@code ACTIVE} events of a message that is returned unsent | Two per attempt | Not logged
+ */
 final class Candidates {
     /** How many events of the messages that a filter names are collected in one read. */
     private static final int CHAINED_EVENTS_MAX = 10_000;

@@ -15,7 +15,12 @@ import java.util.Optional;
 
 /** The operations on dead letters that are named by their ids. */
 public final class DeadLetterOperations {
-    /** Each letter changes up to ten rows. */
+    /**
+     * Limit (queue-steps): Bulk operation: one step | {MessageOperations.IDS_MAX} cancels, or {IDS_MAX} dead letters;
+     * no further retry after {BYTES_MAX} | The next step continues
+     *
+     * <p>Each letter changes up to ten rows.
+     */
     public static final int IDS_MAX = 200;
 
     private DeadLetterOperations() {}

@@ -16,7 +16,12 @@ import java.util.stream.Stream;
  * @param next the name after which the list continues; empty at its end
  */
 public record NamePage<T>(List<T> items, String next) {
+    /**
+     * Limit (queue-steps): Read of schedules, queues, flow-control keys or URL groups | {ITEMS_MAX} items; no further
+     * one after {BYTES_MAX} | The request reads on
+     */
     private static final int ITEMS_MAX = 1_000;
+
     private static final long BYTES_MAX = 256 << 10;
 
     /** Takes the first items of a lazy stream. Only the last one may exceed the page's bound in bytes. */

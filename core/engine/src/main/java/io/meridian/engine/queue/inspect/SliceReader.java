@@ -18,7 +18,12 @@ import java.util.Optional;
 
 /** Runs one {@link SearchMessages}. */
 final class SliceReader {
-    /** How many small rows one read visits while it holds the group's lock. */
+    /**
+     * Limit (queue-steps): Read of a search | {ROWS_MAX} rows, fewer if they have large headers;
+     * {Candidates.CHAINED_EVENTS_MAX} events of messages named by id | The request reads again
+     *
+     * <p>A read holds the group's lock.
+     */
     private static final int ROWS_MAX = 1_000;
 
     /** Decoding this many bytes of options and headers counts as one more row. */

@@ -13,7 +13,14 @@ import java.util.List;
  * @param isBodyCut whether the body is only the start of the response's
  */
 public record DestinationResponse(int status, List<Header> headers, Bytes body, String error, boolean isBodyCut) {
-    /** How much of the body, and of the headers, the log and a dead letter keep. */
+    /**
+     * Limit (messages): Destination's response: body | {EXCERPT_BYTES} are kept; for callbacks and workflows,
+     * {@code queue.message-bytes} | The rest is read and discarded at {DiscardRate.BYTES_PER_SECOND} a second per
+     * database and node, with {Connection.PART_BYTES} added per chunk, until the attempt's timeout. A workflow's
+     * {@code call} fails
+     *
+     * <p>How much of the body, and of the headers, the log and a dead letter keep.
+     */
     public static final int EXCERPT_BYTES = 2 << 10;
 
     public static final DestinationResponse NONE = ofError("");

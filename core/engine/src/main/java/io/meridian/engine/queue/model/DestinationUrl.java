@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  * @param requestTarget the path and the query, in ASCII and without the fragment
  */
 public record DestinationUrl(boolean isTls, String host, int port, String requestTarget) {
+    /** Limit (messages): Message: URLs | {LENGTH_MAX} characters | 400 */
     public static final int LENGTH_MAX = 4_096;
 
     private static final int HOST_LENGTH_MAX = 253;

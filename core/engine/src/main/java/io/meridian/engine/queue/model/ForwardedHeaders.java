@@ -16,7 +16,9 @@ import java.util.Set;
  * <p>A header's value has one character per byte, so it arrives exactly as it was published.
  */
 public final class ForwardedHeaders {
+    /** Limit (messages): Message: headers, and those of each callback | {COUNT_MAX}, of {BYTES_MAX} in all | 400 */
     public static final int COUNT_MAX = 100;
+
     public static final int BYTES_MAX = 32 << 10;
 
     private static final int NAME_LENGTH_MAX = 256;

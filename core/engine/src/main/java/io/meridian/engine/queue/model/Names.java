@@ -6,7 +6,12 @@ import java.util.regex.Pattern;
 
 /** Checks the names, ids and counts that clients choose. A failed check throws {@link QueueError#INVALID}. */
 public final class Names {
+    /**
+     * Limit (messages): Message: names, ids and labels | Names of {LENGTH_MAX} and ids of {ID_LENGTH_MAX} characters;
+     * {LABELS_MAX} labels | 400
+     */
     public static final int LENGTH_MAX = 255;
+
     public static final int ID_LENGTH_MAX = 512;
     public static final int LABELS_MAX = 16;
 

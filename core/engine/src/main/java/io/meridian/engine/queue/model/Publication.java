@@ -14,6 +14,10 @@ public record Publication(
         MessageSpec spec, long delayMillis, long notBeforeMillis, Optional<Deduplication> deduplication) {
     /** Within the window after the first publication with an id, others with that id store nothing. */
     public record Deduplication(Kind kind, String id, long windowMillis) {
+        /**
+         * Limit (messages): Deduplication ids | Their window: {DEFAULT_WINDOW_MILLIS} by default, {WINDOW_MILLIS_MAX}
+         * at most. They count towards the database's memory | Removed
+         */
         public static final long DEFAULT_WINDOW_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
         private static final long WINDOW_MILLIS_MAX = TimeUnit.DAYS.toMillis(90);

@@ -8,6 +8,25 @@ import java.util.concurrent.TimeUnit;
  * latest, so that all replicas apply the same. A component that is added later is 0 in older rows and writes,
  * so it must take 0 to mean its default.
  *
+ * <p>Limit (messages): Message: body | {queue.message-bytes}, by default about 10 MiB | 412 {@code maxMessageSize}, in
+ * bytes
+ *
+ * <p>Limit (messages): Message: delay | {queue.delay-max} | 412 {@code maxDelay}, in seconds
+ *
+ * <p>Limit (messages): Message: retries | {queue.retries-max} | 412 {@code maxRetries}
+ *
+ * <p>Limit (messages): Schedules of a database | {queue.schedules-max} | 412 {@code maxSchedules}
+ *
+ * <p>Limit (messages): FIFO queues of a database | {queue.queues-max} | 412 {@code maxQueues}
+ *
+ * <p>Limit (messages): FIFO queue's parallelism | {queue.parallelism} | 412 {@code maxParallelism}
+ *
+ * <p>Limit (messages): URL groups of a database | {queue.url-groups-max} | 412 {@code maxUrlGroups}
+ *
+ * <p>Limit (messages): URL group's endpoints | {queue.endpoints-max} | 412 {@code maxEndpointsPerUrlGroup}
+ *
+ * <p>Limit (messages): Messages per day | {queue.messages-per-day} | 429
+ *
  * @param parallelism how many requests may be unanswered
  * @param hostParallelism how many of them may go to one host, unless a flow-control key sets a parallelism
  * @param messagesPerDay 0 for no limit

@@ -20,7 +20,9 @@ public final class RetryDelay {
     /** No retry waits longer. */
     public static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
+    /** Limit (messages): Message: retry delay expression | {LENGTH_MAX} characters, {DEPTH_MAX} levels deep | 400 */
     static final int LENGTH_MAX = 512;
+
     static final int DEPTH_MAX = 16;
 
     private static final String DEFAULT_NAME = "retry delay";

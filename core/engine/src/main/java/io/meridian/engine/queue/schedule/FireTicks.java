@@ -24,7 +24,10 @@ import java.util.Optional;
  */
 @Replay.As(Replay.IGNORED)
 public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Integer> {
-    /** Once an operation has published this many messages or bytes, it leaves its other ticks to the next. */
+    /**
+     * Limit (queue-steps): Ticks fired by one operation | {Sync.TICKS_MAX}; no further one starts after {MESSAGES_MAX}
+     * messages or {BYTES_MAX} of bodies | The next operation fires them
+     */
     private static final int MESSAGES_MAX = 200;
 
     private static final long BYTES_MAX = 8 << 20;

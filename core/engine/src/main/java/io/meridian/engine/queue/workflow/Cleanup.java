@@ -30,6 +30,13 @@ import java.util.stream.Stream;
  * result. A resumable run keeps its waiters and calls, and is closed again when it leaves the dead-letter queue. Once a
  * run has no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is
  * <em>purged</em> when the log is too old or too large, and its history is purged with the last run that uses it.
+ *
+ * <p>Limit (workflows): Finished runs | The age and size of the message log, counted separately; none in a full
+ * database | The oldest are removed
+ *
+ * <p>Limit (queue-steps): Messages, waiters and results that one operation removes after runs have ended | About
+ * {WorkflowLimits.ROWS_MAX * 2} rows | The next one continues. No message of an ended run is sent meanwhile, except to
+ * its failure callback
  */
 final class Cleanup {
     private static final int ROWS_PER_RUN = 6;

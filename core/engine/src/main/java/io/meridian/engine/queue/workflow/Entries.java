@@ -25,7 +25,11 @@ import java.util.Optional;
 
 /** Appends entries to a run's history, each with the message that delivers it, and keeps the records of its steps. */
 final class Entries {
-    /** Beyond this size of a run's step records, its errors are kept without their responses. */
+    /**
+     * Limit (workflows): Run: logged errors | The last {FailedAttempt.KEPT_MAX} per step, with
+     * {DestinationResponse.EXCERPT_BYTES} of each response; {STEP_BYTES_MAX} per run | Older ones are dropped; the
+     * responses are left out
+     */
     private static final int STEP_BYTES_MAX = 4 << 20;
 
     /** This much of each new message is not reserved, so that ordinary runs continue in a full database. */

@@ -13,7 +13,11 @@ import java.util.concurrent.TimeUnit;
  * ever free it.
  */
 final class MemoryWaits {
-    /** Changing it needs a feature level. */
+    /**
+     * Limit (workflows): Run: wait for memory | {WAIT_MILLIS_MAX} | The run fails, and can be resumed
+     *
+     * <p>Changing it needs a feature level.
+     */
     private static final long WAIT_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
 
     private final QueueState queue;

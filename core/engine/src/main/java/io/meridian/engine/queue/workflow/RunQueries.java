@@ -24,7 +24,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads runs and their histories, a bounded slice at a time. */
+/**
+ * Reads runs and their histories, a bounded slice at a time.
+ *
+ * <p>Limit (workflows): Page of runs | {Parameters.COUNT_MAX} runs; no further one after {Page.BYTES_MAX} of stored
+ * data, or after {Page.READS_MAX} reads of {WorkflowLimits.ROWS_MAX / 2} runs if it has any | It has a cursor
+ */
 public final class RunQueries {
     private RunQueries() {}
 

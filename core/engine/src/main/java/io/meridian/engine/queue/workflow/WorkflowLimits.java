@@ -7,22 +7,45 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.DestinationResponse;
 
-/** The bounds of workflows. They decide the outcome of writes, so changing one needs a feature level. */
+/**
+ * The bounds of workflows. They decide the outcome of writes, so changing one needs a feature level.
+ *
+ * <p>Limit (workflows): Data of a database's runs | Up to 1/{MemoryBudget.OVERDRAWN_DIVISOR} above its memory limit |
+ * 429; see [workflows](../guides/workflows.md#memory)
+ */
 public final class WorkflowLimits {
+    /** Limit (workflows): Run: steps | {STEPS_MAX} | 412 {@code maxWorkflowSteps}, which fails the run */
     public static final int STEPS_MAX = 1_000;
 
-    /** Of a run's list of entries as JSON, in which the bodies are base64. */
+    /**
+     * Limit (workflows): Run: payload and results, as base64 | {LIST_BYTES_MAX} | 412 {@code maxWorkflowRunSize}, which
+     * fails the run; so does an event or a child's result that does not fit
+     */
     public static final int LIST_BYTES_MAX = 32 << 20;
 
-    /** A longer list is fetched by an SDK that can do so, since serverless hosts limit the size of requests. */
+    /**
+     * Limit (workflows): List of results in one delivery | {DELIVERED_BYTES_MAX}, if the SDK can fetch it and the body
+     * is not redacted | The body is empty, and the SDK fetches the list
+     *
+     * <p>Serverless hosts limit the size of requests.
+     */
     public static final int DELIVERED_BYTES_MAX = 3 << 20;
 
+    /** Limit (workflows): Nested invocations | {INVOKE_DEPTH_MAX} | 412 {@code maxInvokeDepth} */
     public static final int INVOKE_DEPTH_MAX = 100;
 
-    /** How many events a run keeps for later waits. Together they may be as large as one message. */
+    /**
+     * Limit (workflows): Run: events kept for later waits | {KEPT_EVENTS_MAX}, and {@code queue.message-bytes} in
+     * total | 429
+     */
     public static final int KEPT_EVENTS_MAX = 100;
 
-    /** How many waiters, runs or messages one operation changes. Each takes about ten rows. */
+    /**
+     * Limit (queue-steps): Waiters woken, or runs canceled, resumed or deleted, by one operation | {CHANGES_MAX}; fewer
+     * after {SLICE_BYTES} of copied data | The request continues with another
+     *
+     * <p>Each takes about ten rows.
+     */
     public static final int CHANGES_MAX = 100;
 
     /** Runs that have begun continue until the day's messages reach this multiple of the quota. */

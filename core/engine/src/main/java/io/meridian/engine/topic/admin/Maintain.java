@@ -24,7 +24,13 @@ import java.util.concurrent.TimeUnit;
  */
 @Replay.As(Replay.IGNORED)
 public record Maintain() implements TopicOperation.Removal<Integer> {
-    /** The checks and deleted segments of one run. Changing any of these constants needs a feature level. */
+    /**
+     * Limit (maintenance): Maintenance run of a database: partitions | {STEPS_MAX} checked partitions and deleted
+     * segments, plus {PartitionLog.DELETIONS_MAX}; {Producers.EXPIRIES_PER_RUN} expired producers | The next run
+     * follows after {Maintenance.PAUSE_NANOS}
+     *
+     * <p>Changing any of these constants needs a feature level.
+     */
     private static final int STEPS_MAX = 256;
 
     /** A run is this late only if the clock has jumped, or if the group has had no leader. */

@@ -3,6 +3,7 @@ package io.meridian.engine.topic.capture;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.engine.part.KeyListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,10 +14,13 @@ import java.util.function.LongConsumer;
  * Collects the changes that a group's change feeds must report. Unlike {@link Effects}, it depends only on the
  * replicated state. Needs the group's exclusive lock.
  */
-public final class ChangeCapture {
+public final class ChangeCapture implements KeyListener {
     /**
-     * The limit for the changed keys of all feeds of a database; enough for 400,000 short ones. Changing it needs a
-     * feature level.
+     * Limit (feeds): Change feeds: keys that one command or round of expiry changes, summed over a database's feeds |
+     * {BYTES_MAX}, each counting {FeedChanges.KEY_OVERHEAD_BYTES} more | The feed that crosses the limit gets an
+     * {@code overflow} record instead
+     *
+     * <p>That is enough for 400,000 short keys. Changing it needs a feature level.
      */
     private static final long BYTES_MAX = 64 << 20;
 
@@ -33,7 +37,7 @@ public final class ChangeCapture {
         this.work = work;
     }
 
-    /** Notes that a key was set, modified or removed. */
+    @Override
     public void changed(int database, int number, Bytes key, KeyEvent event) {
         List<FeedChanges> feeds = feedsOf.apply(database);
         // The key may be a slice of an entry. All feeds share one copy.
@@ -62,8 +66,17 @@ public final class ChangeCapture {
         return bytes;
     }
 
-    /** Notes that all keys of a numbered database were removed or replaced. */
-    public void reset(int database, int number, FeedChanges.Reset reset) {
+    @Override
+    public void flushed(int database, int number) {
+        reset(database, number, FeedChanges.Reset.FLUSHDB);
+    }
+
+    @Override
+    public void swapped(int database, int number) {
+        reset(database, number, FeedChanges.Reset.SWAPDB);
+    }
+
+    private void reset(int database, int number, FeedChanges.Reset reset) {
         for (FeedChanges changes : feedsOf.apply(database)) {
             if (changes.feed().number() == number) {
                 enlist(changes);

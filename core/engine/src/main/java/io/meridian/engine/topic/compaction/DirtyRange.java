@@ -22,7 +22,11 @@ record DirtyRange(
         long untilOffset, long cleanableBytes, long cleanBytes, long createdMillis, long growsMillis, boolean isFull) {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The most segments that are examined. Changing any of these constants needs a feature level. */
+    /**
+     * Limit (compaction): Dirty segments in one pass | {SEGMENTS_MAX} | The next pass takes the rest
+     *
+     * <p>Changing any of these constants needs a feature level.
+     */
     private static final int SEGMENTS_MAX = 512;
 
     /** How often a partition is examined while an open transaction holds back a sealed segment. */

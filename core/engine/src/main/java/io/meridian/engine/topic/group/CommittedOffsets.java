@@ -13,7 +13,13 @@ import java.util.stream.Stream;
 
 /** The committed offsets of a database's consumer groups. */
 public final class CommittedOffsets {
-    /** The total size of all offsets. Changing either constant needs a feature level. */
+    /**
+     * Limit (groups): Committed offsets | {BYTES_MAX}, each counting {ROW_BYTES}, its group's name and its metadata;
+     * the memory limit with its [overdraft](#memory-of-a-database) | A new or larger one gets {@code POLICY_VIOLATION};
+     * the others advance
+     *
+     * <p>Changing either constant needs a feature level.
+     */
     static final long BYTES_MAX = 32 << 20;
 
     /** What an offset counts as, besides its group's name and its metadata. */

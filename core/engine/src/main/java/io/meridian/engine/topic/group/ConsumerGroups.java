@@ -13,12 +13,23 @@ import java.util.stream.Stream;
 
 /** Creates, changes and deletes the consumer groups of a database. Changing a limit needs a feature level. */
 final class ConsumerGroups {
+    /** Limit (groups): Groups | {GROUPS_MAX}; no new one in a full database | {@code POLICY_VIOLATION} */
     static final int GROUPS_MAX = 10_000;
 
-    /** No member joins above this total size of the records. Existing members may use as much again. */
+    /**
+     * Limit (groups): Subscriptions and assignments | {RECORD_BYTES_MAX}, and the memory limit with its
+     * [overdraft](#memory-of-a-database) | A new member gets {@code POLICY_VIOLATION}. At {RECORD_BYTES_MAX * 2} a
+     * write that adds more fails, and the coordinator reloads after {ShardLoop.PENALTY_NANOS}
+     */
     static final long RECORD_BYTES_MAX = 16 << 20;
 
-    /** The groups may take the free memory divided by this, so that a consumer cannot displace the keys. */
+    /**
+     * Limit (groups): Subscriptions, assignments and offsets together | 1/{MEMORY_DIVISOR} of the memory that is left,
+     * counting evictable keys as free; at least {BYTES_MIN} | A new member, and a new or larger offset, get
+     * {@code POLICY_VIOLATION}
+     *
+     * <p>A consumer must not displace the keys.
+     */
     private static final int MEMORY_DIVISOR = 8;
 
     /** They may always take this much. */

@@ -10,7 +10,10 @@ import java.util.Optional;
 
 /** Reads a page of the consumer groups from a name on, with their offsets and lag, without a coordinator. */
 public record ReadGroups(String from) implements TopicOperation.Read<ReadGroups.Page> {
-    /** A page ends after this many groups and offsets. */
+    /**
+     * Limit (management): Page of consumer groups | Ends with the group that brings it to {ROWS_MAX} groups and
+     * offsets | The next page continues
+     */
     private static final int ROWS_MAX = 1_000;
 
     /** A group, with its members as of its last completed rebalance. */

@@ -12,7 +12,13 @@ import java.util.function.ToLongFunction;
 
 /** Removes old receipts, and the consumer instances that no leader runs any more. */
 public final class RestExpiry implements TopicExtension {
-    /** Longer than a produce is repeated. Changing any of these constants needs a feature level. */
+    /**
+     * Limit (topics-rest): Rows of instances, and receipts of produce requests | One per instance; one per node and
+     * concurrent request; the database's memory limit with its [overdraft](#memory-of-a-database) | Growth is refused.
+     * A row that is not written for {RECEIPT_MILLIS} to {RECEIPT_MILLIS + PERIOD_MILLIS} is removed
+     *
+     * <p>Longer than a produce is repeated. Changing any of these constants needs a feature level.
+     */
     private static final long RECEIPT_MILLIS = 3_600_000;
 
     private static final long PERIOD_MILLIS = 3_600_000;

@@ -24,7 +24,10 @@ public record Partition(
         List<EpochStart> divergences) {
     public static final Partition EMPTY = new Partition(0, 0, 0, 0, List.of(), List.of());
 
-    /** A consumer that has missed more failovers and restores than this may not detect a truncation. */
+    /**
+     * Limit (maintenance): Leader epochs that a partition remembers | {EPOCHS_MAX}, and as many of Raft groups that
+     * missed a move's switch | The oldest is forgotten; a consumer that is still in it may not detect a truncation
+     */
     public static final int EPOCHS_MAX = 32;
 
     /** The offset of the first record of a leader epoch. */

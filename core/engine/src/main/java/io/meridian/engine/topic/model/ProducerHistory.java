@@ -21,7 +21,13 @@ import java.util.stream.Stream;
 public record ProducerHistory(List<Epoch> epochs) {
     public static final ProducerHistory NONE = new ProducerHistory(List.of());
 
-    /** Changing it needs a feature level. */
+    /**
+     * Limit (maintenance): Epochs of an idempotent producer that a partition remembers for {@code admin replay-lost} |
+     * {EPOCHS_MAX}, each with its first {Producer.RECENT_MAX} batches | The oldest is forgotten; the replay warns of
+     * possible duplicates
+     *
+     * <p>Changing it needs a feature level.
+     */
     private static final int EPOCHS_MAX = 3;
 
     /** Sequence numbers wrap, so one that is further behind than this counts as being ahead. */

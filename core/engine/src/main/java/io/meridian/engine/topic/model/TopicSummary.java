@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.model;
 
+import io.meridian.engine.Bytes;
+import io.meridian.engine.codec.Codec;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.segment.Segment;
@@ -21,7 +24,21 @@ public record TopicSummary(TopicTotals totals, long memoryBytes, long maintenanc
     /** Has one row, while there is work for {@code Maintain}: when that is due. */
     public static final Table<Long> MAINTENANCE = Table.of(135, Long.class);
 
-    public TopicSummary withSegments(List<Segment> others) {
-        return new TopicSummary(totals, memoryBytes, maintenanceMillis, others);
+    private static final Codec<TopicSummary> CODEC = Codec.of(TopicSummary.class);
+
+    public Bytes encoded() {
+        return CODEC.encode(this);
+    }
+
+    public static TopicSummary decode(Bytes encoded) {
+        return CODEC.decode(encoded);
+    }
+
+    /** A stub as a request to a peer has it: without its list of segments, which is all that can be large. */
+    public static SleepingKeys withoutSegments(SleepingKeys stub) {
+        return stub.withSummary(Segment.FIRST_TOPIC_TAG, encoded -> {
+            TopicSummary all = decode(encoded);
+            return new TopicSummary(all.totals, all.memoryBytes, all.maintenanceMillis, List.of()).encoded();
+        });
     }
 }

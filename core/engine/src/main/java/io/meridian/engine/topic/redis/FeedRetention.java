@@ -18,6 +18,9 @@ import java.util.List;
  *
  * <p>A failover or a restore can leave a feed in a split database, where it misses the keys of the other groups. It
  * then repeats the overflow record, because a consumer's scan is soon outdated again.
+ *
+ * <p>Limit (feeds): Change feeds: disk space | The database's quota | The feeds' oldest segments are deleted. At twice
+ * the quota, or on a full disk, the feeds are suspended
  */
 public final class FeedRetention implements TopicExtension {
     /** How often a busy feed's quota is checked, and how long its records stay at least. Part of the feature level. */

@@ -6,10 +6,13 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.NumberedKeyspace;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.TopicState;
+import io.meridian.engine.topic.capture.ChangeCapture;
 import io.meridian.engine.topic.capture.FeedChanges;
 import io.meridian.engine.topic.model.ChangeFeed;
 import io.meridian.engine.topic.model.Topic;
@@ -31,22 +34,34 @@ import java.util.stream.Collectors;
  * space in the log. Needs the group's exclusive lock.
  */
 public final class FeedWriter {
-    /** The longest value of a record. Changing any of these constants needs a feature level. */
+    /**
+     * Limit (feeds): Change feed: a value | {VALUE_BYTES_MAX} or {@code max.message.bytes}; a collection that takes
+     * {COLLECTION_BYTES_MAX} of memory | The value is omitted
+     *
+     * <p>Changing any of these constants needs a feature level.
+     */
     private static final int VALUE_BYTES_MAX = 1 << 20;
 
     /** A collection that takes more memory is not encoded to find out whether it would fit. */
     private static final long COLLECTION_BYTES_MAX = 4 << 20;
 
-    /** After this many bytes of one database in one entry, values are omitted. */
+    /**
+     * Limit (feeds): Change feeds: records with values in one log entry | {VALUES_BYTES_MAX} per database,
+     * {VALUES_BYTES_MAX * ENTRY_SHARES} for all | Further values are omitted
+     */
     private static final long VALUES_BYTES_MAX = 16 << 20;
 
-    /** After this many, the remaining changes are replaced by a reset. */
+    /**
+     * Limit (feeds): Change feeds: all records in one log entry | {RECORDS_BYTES_MAX} per database,
+     * {RECORDS_BYTES_MAX * ENTRY_SHARES} for all | One {@code overflow} record in each partition replaces the rest
+     */
     private static final long RECORDS_BYTES_MAX = 64 << 20;
 
     /** All databases of an entry together may use this many times the two limits. */
     private static final int ENTRY_SHARES = 3;
 
     private final GroupKeys group;
+    private final ChangeCapture capture;
     private final FeedValues values;
     private final Map<Destination, FeedBatches> pending = new LinkedHashMap<>();
     private final Map<Integer, Long> databaseBytes = new TreeMap<>();
@@ -56,18 +71,18 @@ public final class FeedWriter {
 
     public FeedWriter(CommandTable commands, GroupKeys group) {
         this.group = group;
+        this.capture = group.parts().get(GroupTopics.class).capture();
         this.values = new FeedValues(commands);
     }
 
     /** Makes the records for the command, transaction, script, expiry or eviction that has just ended. */
     public void record(long epochMillis, long seed) {
-        if (!group.capture().isEmpty()) {
-            group.capture()
-                    .drain(changes -> in(
-                            changes.database(),
-                            epochMillis,
-                            seed,
-                            keys -> record(changes, keys.numbered(changes.feed().number()))));
+        if (!capture.isEmpty()) {
+            capture.drain(changes -> in(
+                    changes.database(),
+                    epochMillis,
+                    seed,
+                    keys -> record(changes, keys.numbered(changes.feed().number()))));
         }
     }
 
@@ -97,7 +112,7 @@ public final class FeedWriter {
     /** The lock is released between the sections of an entry, so the database may have fallen asleep. */
     private void in(int database, long epochMillis, long seed, Consumer<Keyspace> work) {
         group.residency().enter(database, true);
-        work.accept(group.keyspace(database, 0, epochMillis, seed));
+        work.accept(NumberedKeyspace.forMutation(group, database, 0, epochMillis, seed));
         group.residency().leave();
     }
 

@@ -11,7 +11,12 @@ import java.util.Optional;
 
 /** Stores the rows of transactional ids, with their indexes and totals. Changing a constant needs a feature level. */
 final class TransactionalIds {
-    /** Some applications use each id only once, so the one that has been idle the longest makes room for a new one. */
+    /**
+     * Limit (kafka-transactions): Transactional ids of a database | {IDS_MAX}; {Transactions.IDLE_MILLIS_MAX} without
+     * use | The one that has been idle the longest is dropped
+     *
+     * <p>Some applications use each id only once.
+     */
     static final int IDS_MAX = 50_000;
 
     private static final int EXPIRIES_PER_RUN = 1_000;

@@ -29,16 +29,31 @@ final class Transactions {
     /** As in Kafka, which keeps the highest epoch for fencing. */
     static final int EPOCH_MAX = Short.MAX_VALUE - 1;
 
-    /** Also bounds the aborted ranges that overlap one offset. */
+    /**
+     * Limit (kafka-transactions): Open transactions of a database | {OPEN_MAX} | {@code POLICY_VIOLATION}
+     *
+     * <p>Also bounds the aborted ranges that overlap one offset.
+     */
     static final int OPEN_MAX = 10_000;
 
     /** What a partition or an offset counts as, besides the offset's group name and metadata. */
     static final int ROW_BYTES = 64;
 
-    /** Bounds the work of the log entry that ends a transaction. */
+    /**
+     * Limit (kafka-transactions): Partitions and offsets of open transactions | {TRANSACTION_BYTES_MAX} per
+     * transaction, and {TOTAL_BYTES_MAX} per database. Each counts {ROW_BYTES}, plus an offset's group name and
+     * metadata | {@code POLICY_VIOLATION}
+     *
+     * <p>Bounds the work of the log entry that ends a transaction.
+     */
     static final int TRANSACTION_BYTES_MAX = 1 << 20;
 
     private static final long TOTAL_BYTES_MAX = 16 << 20;
+    /**
+     * Limit (maintenance): Maintenance run of a database: transactions | Timeouts until {ABORTED_BYTES_PER_RUN} of
+     * transactions are aborted; {TransactionalIds.EXPIRIES_PER_RUN} expired ids; {AbortedRanges.DELETIONS_PER_RUN}
+     * deleted ranges | The next run continues
+     */
     private static final int ABORTED_BYTES_PER_RUN = 64 << 10;
 
     private final TopicState state;

@@ -4,9 +4,11 @@ package io.meridian.engine.family.bitmap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import io.meridian.testkit.Suite;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,10 +17,11 @@ final class BitOperationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("scaled")
     void eachResultByteCombinesTheSourceBytesAtItsIndex(BitOperation operation) {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
-        for (int round = 0; round < 300; round++) {
+        for (int round = 0; round < Suite.scaled(40, 300); round++) {
             int count = operation == BitOperation.NOT ? 1 : 2 + random.nextInt(4);
             List<Bytes> sources =
                     IntStream.range(0, count).mapToObj(_ -> source(random)).toList();

@@ -8,6 +8,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.testing.RedisCli;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +79,7 @@ final class BitmapCommandsTest {
     /** If each short source cost as much as the long one, this would take minutes. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NOT")
+    @Tag("long")
     void shortSourcesAreCheapNextToALongOne(BitOperation operation) {
         redis.run("SETBIT long 400000000 1");
         redis.run("SET short x");
@@ -86,6 +88,7 @@ final class BitmapCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void totalSizeOfBitopSourcesIsLimited() {
         redis.run("SETRANGE long 67108863 x").is(64 << 20);
         redis.run("BITOP ONE made" + " long".repeat(32)).is(64 << 20);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DumpCommandsTest {
@@ -231,6 +232,7 @@ class DumpCommandsTest {
 
     /** A thousand of these 700 KB payloads would otherwise fill any heap. */
     @Test
+    @Tag("long")
     void excessiveCompressionIsRejected() {
         ByteWriter list = new ByteWriter(1 << 20);
         list.u8(1);

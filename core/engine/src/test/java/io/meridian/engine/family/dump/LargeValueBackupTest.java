@@ -123,6 +123,7 @@ class LargeValueBackupTest {
     }
 
     @Test
+    @Tag("long")
     void aHashOrStreamEntryMayExceedTheCommandLimit() throws IOException {
         Bytes half = filled(1 + REPEATS * LZF_REPEAT_BYTES, 'h');
         run("RESTORE", "hash", 0, compressedHashOf(half));

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,6 +104,7 @@ class SortCommandsTest {
     /** Every comparison would read the string. */
     @ParameterizedTest
     @ValueSource(strings = {"ALPHA", "DESC"})
+    @Tag("long")
     void sortingManyElementsByOneLongStringIsRejected(String how) {
         redis.run("SET long:g " + "0".repeat(100_000)).is(OK);
         redis.run("RPUSH same " + "g ".repeat(600)).is(600);

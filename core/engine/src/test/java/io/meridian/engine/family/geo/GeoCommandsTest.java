@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +93,7 @@ final class GeoCommandsTest {
 
     /** Finds the same members as a full scan, and a search in a sparse area costs only its few members. */
     @Test
+    @Tag("long")
     void searchFindsAllNearbyMembersAndVisitsFewOthers() {
         int members = 100_000;
         Random random = new Random(7);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -194,6 +195,7 @@ class HashCommandsTest {
 
     /** A field and its value are two reply items, and a reply has at most 1,048,576. */
     @Test
+    @Tag("long")
     void fieldsWithValuesAreRejectedBeyondTheReplyItemLimit() {
         int max = Reply.ITEMS_MAX / 2;
         addFields(0, max - 1);

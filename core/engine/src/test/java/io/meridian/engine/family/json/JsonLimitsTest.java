@@ -15,6 +15,7 @@ import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.family.json.path.Selection;
 import io.meridian.engine.family.json.path.TextPattern;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.NumberedKeyspace;
 import io.meridian.engine.testing.Allocated;
 import io.meridian.engine.testing.RedisCli;
 import java.util.Arrays;
@@ -59,6 +60,7 @@ class JsonLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void longNameIsChargedOnEveryLookup() {
         String name = "n".repeat(500_000);
         String often = "$" + array(20, "0") + array(20, "0");
@@ -113,7 +115,7 @@ class JsonLimitsTest {
         Args args = Args.of(Arrays.stream(arguments).map(Bytes::of).toList());
         Command.Write write = (Command.Write) AllCommands.TABLE.require(args);
         Command.Mutation mutation = (Command.Mutation) write.parser().parse(args);
-        assertThat(mutation.on(keys.keyspace(0, 0, 1, 7), new EntryContext(1, 1, 7)))
+        assertThat(mutation.on(NumberedKeyspace.forMutation(keys, 0, 0, 1, 7), new EntryContext(1, 1, 7)))
                 .isNotInstanceOf(Reply.Failure.class);
     }
 
@@ -259,6 +261,7 @@ class JsonLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void rejectedPopsRestoreTheirElements() {
         String[] longTexts = new String[3];
         Arrays.setAll(longTexts, i -> "\"" + (char) ('a' + i) + "x".repeat(34_000_000) + "\"");

@@ -16,7 +16,7 @@ import io.meridian.engine.family.json.document.PackedJson;
 import io.meridian.engine.family.json.document.Undo;
 import io.meridian.engine.family.json.path.Selection;
 import io.meridian.engine.testing.RedisCli;
-import io.meridian.engine.testing.Suite;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -104,7 +104,7 @@ class JsonModelTest {
         Random random = new Random(seed);
         Node root = new Node(null, true);
         redis.run("JSON.SET d $ {}").is(Reply.OK);
-        for (int i = 0; i < 3_000; i++) {
+        for (int i = 0; i < Suite.scaled(1_000, 3_000); i++) {
             StringBuilder path = new StringBuilder("$");
             Node at = root;
             while (at.children.stream().anyMatch(child -> child.scalar == null) && random.nextInt(4) > 0) {

@@ -11,6 +11,7 @@ import io.meridian.engine.family.json.path.PathParser;
 import io.meridian.engine.family.json.path.Selection;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
+import io.meridian.engine.keyspace.NumberedView;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
@@ -51,7 +52,7 @@ public final class JsonShape {
 
     /** A selection on a document that is not stored at a key. */
     public static Selection selectionIn(JsonValue document) {
-        return new Selection(new GroupKeys(1).view(0, 0, 0, 0, 0), document);
+        return new Selection(NumberedView.forQuery(new GroupKeys(1), 0, 0, 0, 0, 0), document);
     }
 
     public static JsonPath path(String text) {

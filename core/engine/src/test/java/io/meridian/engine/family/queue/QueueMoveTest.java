@@ -18,6 +18,7 @@ import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.queue.QueuePart;
 import io.meridian.engine.queue.SigningKeyOperations;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.engine.usage.QueueUsage;
@@ -107,7 +108,8 @@ class QueueMoveTest {
             queue.redis
                     .state()
                     .view(0, 0, 0, 0)
-                    .forEachQueue((_, database) -> fail("reports the queue of " + database));
+                    .part(QueuePart.class)
+                    .forEachServed((_, database) -> fail("reports the queue of " + database));
             assertThatThrownBy(() -> queue.sync(1, 1)).hasMessage(Errors.KEYS_MOVING.line());
             assertThatThrownBy(() -> queue.publish(spec("a"))).hasMessage(Errors.KEYS_MOVING.line());
         }

@@ -123,8 +123,9 @@ class FunctionCommandsTest {
     @Test
     void librariesSurviveASnapshot() {
         GroupKeys keys = new GroupKeys(1);
-        keys.auxiliary()
-                .scriptsToChange(3)
+        keys.core()
+                .scripts()
+                .toChange(3)
                 .libraries()
                 .add(
                         new Library(
@@ -136,15 +137,15 @@ class FunctionCommandsTest {
                                 1000),
                         false);
         ByteWriter out = new ByteWriter(64);
-        keys.auxiliary().frozen().accept(out);
+        keys.parts().frozen().accept(out);
 
         GroupKeys copy = new GroupKeys(1);
-        copy.auxiliary().readFrom(new ByteReader(out.toBytes()));
+        copy.parts().readFrom(new ByteReader(out.toBytes()));
 
-        assertThat(List.copyOf(copy.auxiliary().scriptsToChange(3).libraries().all()))
+        assertThat(List.copyOf(copy.core().scripts().toChange(3).libraries().all()))
                 .isEqualTo(List.copyOf(
-                        keys.auxiliary().scriptsToChange(3).libraries().all()));
-        assertThat(copy.auxiliary().scriptsToChange(3).libraries().owner(Bytes.of("F")))
+                        keys.core().scripts().toChange(3).libraries().all()));
+        assertThat(copy.core().scripts().toChange(3).libraries().owner(Bytes.of("F")))
                 .isPresent();
         assertThat(copy.memoryBytes()).isEqualTo(keys.memoryBytes()).isPositive();
     }

@@ -8,19 +8,27 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 final class SetValueTest {
+    static LongStream seeds() {
+        return Suite.seeds(1, 4);
+    }
+
     /** Integers of all widths, and later other members too. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
+    @Tag("scaled")
     void agreesWithAPlainSet(long seed) {
         Random random = new Random(seed);
         Set<String> expected = new TreeSet<>();

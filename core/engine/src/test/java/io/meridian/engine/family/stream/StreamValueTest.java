@@ -8,6 +8,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.NumberedView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,7 +57,7 @@ final class StreamValueTest {
                 TrimOptions trim = new TrimOptions();
                 trim.take(new io.meridian.engine.option.ArgReader(
                         io.meridian.engine.Args.of("MAXLEN", "" + random.nextInt(expected.size() + 10)), 0));
-                long gone = stream.trim(trim, new GroupKeys(1).view(0, 0, 0, 0, 0));
+                long gone = stream.trim(trim, NumberedView.forQuery(new GroupKeys(1), 0, 0, 0, 0, 0));
                 for (; gone > 0; gone--) {
                     expected.pollFirstEntry();
                 }

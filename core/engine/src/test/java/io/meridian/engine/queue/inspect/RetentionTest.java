@@ -21,6 +21,7 @@ import io.meridian.engine.queue.model.Receipt;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
@@ -112,6 +113,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("long")
     void oneTrimRemovesABoundedNumberOfEvents() {
         MessageSpec spec = spec("a");
         for (int i = 0; i < 50; i++) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.testing.CommandLine;
-import io.meridian.engine.testing.Suite;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.RedisCli;
-import io.meridian.engine.testing.Suite;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.meridian.engine.testing.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.testing.Suite;
+import io.meridian.testkit.Suite;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

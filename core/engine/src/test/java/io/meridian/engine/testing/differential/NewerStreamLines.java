@@ -84,7 +84,8 @@ public final class NewerStreamLines implements CommandGenerator {
     }
 
     /**
-     * Stay within the ids that a stream remembers per producer; the eviction order differs, see docs/compatibility.md.
+     * Stay within the ids that a stream remembers per producer; the eviction order differs, see
+     * docs/reference/commands.md.
      */
     private static Line record(Draw draw) {
         return Line.of("XIDMPRECORD", AHEAD, "late", draw.below(4), AHEAD_MILLIS + "-" + draw.below(60));

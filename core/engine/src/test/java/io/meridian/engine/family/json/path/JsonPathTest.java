@@ -9,6 +9,8 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.family.json.JsonShape;
 import io.meridian.engine.family.json.document.JsonText;
 import io.meridian.engine.family.json.document.JsonValue;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -159,14 +161,15 @@ class JsonPathTest {
 
     private static void assertRejected(String document, String path, @Nullable String why) {
         Selection selection = JsonShape.selectionIn(JsonValue.of(1, document));
-        long begun = System.nanoTime();
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long begun = threads.getCurrentThreadCpuTime();
         try {
             selection.values(JsonShape.path(path));
             assertThat(why).isNull();
         } catch (CommandException rejected) {
             assertThat(rejected).hasMessageContaining(why == null ? "" : why);
         }
-        assertThat(System.nanoTime() - begun).as(path).isLessThan(5_000_000_000L);
+        assertThat(threads.getCurrentThreadCpuTime() - begun).as(path).isLessThan(5_000_000_000L);
     }
 
     @ParameterizedTest

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.keyspace;
+
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.ordered.Table;
+import io.meridian.engine.part.DatabasePart;
+import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueTypes;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * The encoding of keys and parts that move to another group. Each item replaces any earlier copy.
+ *
+ * <pre>
+ * batch = aheadMillis:varint item*                     how far its times are ahead of the agreed wall clock
+ * item  = 0 number:u8 key:bytes                        a deleted key
+ *       | 1 number:u8 key:bytes expiry:i64 value       see ValueTypes
+ *       | tag:u8 content                               see the part that has this move tag
+ * </pre>
+ */
+final class MovedBatch {
+    static final int DELETED = 0;
+    static final int KEY = 1;
+
+    /** The hidden key that is present while only some of the others have arrived. */
+    static final Bytes INCOMPLETE = Bytes.of(new byte[] {(byte) Table.INCOMPLETE_TAG});
+
+    /**
+     * The order of the items after a round's changed keys, which differs from that of a snapshot. The deletion is that
+     * of {@link #INCOMPLETE}. Other tags follow, so a new part needs no entry.
+     */
+    private static final List<Integer> ROUND_ORDER =
+            List.of(2, 22, DELETED, 3, 28, 4, 21, 23, 24, 26, 20, 25, 27, 6, 5);
+
+    /** Later expiries are unreachable, and are not shifted by the clock offset. */
+    private static final long EXPIRY_MAX = Long.MAX_VALUE / 2;
+
+    private MovedBatch() {}
+
+    /** Sorts the items that end a round. */
+    static int positionOf(int tag) {
+        return ROUND_ORDER.contains(tag) ? ROUND_ORDER.indexOf(tag) : ROUND_ORDER.size();
+    }
+
+    /** Writes the key in a slot. */
+    static void write(ByteWriter out, int number, Object slot) {
+        boolean isDeleted = slot instanceof KeyEntry entry && entry.isAbsent();
+        out.u8(isDeleted ? DELETED : KEY);
+        out.u8(number);
+        out.bytes(Slot.key(slot));
+        if (!isDeleted) {
+            out.i64(Slot.expiry(slot));
+            ValueTypes.write(out, Slot.value(slot));
+        }
+    }
+
+    /** Applies a batch to a group; throws CorruptBytesException if the chunks are malformed. */
+    static void apply(
+            List<Bytes> chunks, GroupKeys keys, int database, long version, ValueTypes types, long nowMillis) {
+        Queue<Bytes> left = new ArrayDeque<>(chunks);
+        long workUnits = chunks.stream().mapToLong(Bytes::length).sum() / Value.BYTES_PER_WORK_UNIT;
+        ByteReader in = new ByteReader(left.remove(), left::poll);
+        long shiftMillis = keys.aheadMillis() - in.varint();
+        DatabasePart.Arrival arrival = new DatabasePart.Arrival(
+                database, shiftMillis, keys.wallSecond(nowMillis), new DatabaseContents(keys).steps());
+        while (!in.isAtEnd()) {
+            int kind = in.u8();
+            switch (kind) {
+                case DELETED -> keys.at(database, number(in)).remove(in.bytes());
+                case KEY -> {
+                    int number = number(in);
+                    Bytes key = in.bytes().copy();
+                    // Only a multi-chunk batch can hold a value that is slow to decode.
+                    Object slot = keys.prepare(
+                            chunks.size() > 1 ? workUnits : 0, () -> slot(key, in, shiftMillis, version, types));
+                    keys.atToChange(database, number).put(key, slot);
+                }
+                default -> keys.parts().receive(kind, arrival, in);
+            }
+        }
+    }
+
+    private static int number(ByteReader in) {
+        int number = in.u8();
+        if (number >= NumberedKeys.TABLES) {
+            throw new CorruptBytesException("invalid numbered database " + number);
+        }
+        return number;
+    }
+
+    private static Object slot(Bytes key, ByteReader in, long shiftMillis, long version, ValueTypes types) {
+        long expiry = in.i64();
+        Value value = types.read(in);
+        if (shiftMillis != 0) {
+            value.shiftTimes(shiftMillis);
+        }
+        return Slot.ofOwned(key, value, expiry > EXPIRY_MAX ? expiry : Math.max(1, expiry + shiftMillis), version);
+    }
+}
