@@ -55,6 +55,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -86,18 +92,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Most of these tests wait or keep one core busy. Distributing them over forks makes Maven load their
-         classes, which an older JDK cannot do. -->
-    <profile>
-      <id>two-test-processes</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <forkCount>2</forkCount>
-      </properties>
-    </profile>
-  </profiles>
 </project>

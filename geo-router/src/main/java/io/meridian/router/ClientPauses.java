@@ -45,22 +45,25 @@ final class ClientPauses {
     /** Whether a command of the database must wait. */
     boolean holds(int database, boolean isWrite) {
         Pause pause = pauses.get(database);
-        return pause != null && (isWrite || !pause.onlyWrites) && pause.remainingNanos(environment.nanos()) > 0;
+        return pause != null
+                && (isWrite || !pause.onlyWrites)
+                && pause.remainingNanos(environment.clock().nanos()) > 0;
     }
 
     /** @param loop runs the timer that ends the pause */
     synchronized void pause(int database, long millis, boolean onlyWrites, Loop loop) {
-        long end = environment.nanos() + TimeUnit.MILLISECONDS.toNanos(Math.min(millis, MILLIS_MAX));
+        long end = environment.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(Math.min(millis, MILLIS_MAX));
         boolean isOnlyWrites = onlyWrites;
         Pause before = pauses.get(database);
-        if (before != null && before.remainingNanos(environment.nanos()) > 0) {
+        if (before != null && before.remainingNanos(environment.clock().nanos()) > 0) {
             end = end - before.endNanos > 0 ? end : before.endNanos;
             isOnlyWrites &= before.onlyWrites;
         }
         if (before != null) {
             before.timer.cancel(false);
         }
-        long remainingMillis = TimeUnit.NANOSECONDS.toMillis(end - environment.nanos()) + 1;
+        long remainingMillis =
+                TimeUnit.NANOSECONDS.toMillis(end - environment.clock().nanos()) + 1;
         pauses.put(
                 database,
                 new Pause(end, isOnlyWrites, loop.scheduleCancellable(() -> unpause(database), remainingMillis)));

@@ -7,6 +7,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Spec;
 import io.meridian.router.blocking.BlockingCommands;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientState;
@@ -17,6 +18,7 @@ import io.meridian.router.common.RouterErrors;
 import io.meridian.router.pubsub.Subscriptions;
 import io.meridian.router.quota.ClientQuota;
 import io.meridian.router.route.Routing;
+import io.meridian.router.route.Routing.Decision;
 import io.meridian.router.script.ScriptCalls;
 import io.meridian.router.session.CommandRecorder;
 import io.meridian.router.session.FanOut;
@@ -34,13 +36,48 @@ import io.meridian.router.stats.Counters;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.Optional;
 
-/** Decides whether each of a session's commands may run now, and which part runs it. Confined to the event loop. */
+/**
+ * Decides whether each of a session's commands may run now, and which part runs it. Confined to the event loop.
+ *
+ * <p>{@link #offer} takes a command through the {@link Gate}s in order. A check either passes, or throws a {@link
+ * CommandException} to reject the command, or makes it wait at its gate. The frontend offers a waiting command again,
+ * and it then starts at the first gate.
+ */
 final class Dispatcher {
-    /** The retry delay for a command that arrived before this node had loaded the users. */
-    private static final long USERS_RETRY_MILLIS = 50;
+    /** What a command can wait for, in the order of the checks. */
+    private enum Gate {
+        /** This node has not loaded the users yet. */
+        USERS(false, 50),
+        /** The keys of the command's passwords are not ready. */
+        PASSWORDS(false, 0),
+        /** CLIENT PAUSE is in effect. */
+        PAUSE(true, 0),
+        /** The database has used up its time budget or its rate limit. */
+        QUOTA(true, 0),
+        /** The script of an earlier EVAL_RO is not cached yet. */
+        SCRIPT_CACHE(false, 0),
+        /** The database is switching to another group. */
+        MOVE(true, 0),
+        /** Routing needs all earlier commands to be answered. */
+        ROUTE(false, 0),
+        /** The group has not recorded the request's signature yet. */
+        SIGNATURE(false, 0),
+        /** The database is asleep. */
+        WAKE(true, 0),
+        /** This node is still looking up the database of a login. */
+        LOOKUP(false, 10);
 
-    /** The retry delay for a login whose database this node is still looking up. */
-    private static final long LOOKUP_RETRY_MILLIS = 10;
+        /** Whether a command that waits here counts as {@linkplain Dispatcher#isPostponed() postponed}. */
+        final boolean postpones;
+
+        /** The delay before the session is resumed; 0 if the end of the wait resumes it. */
+        final long retryMillis;
+
+        Gate(boolean postpones, long retryMillis) {
+            this.postpones = postpones;
+            this.retryMillis = retryMillis;
+        }
+    }
 
     private final NodeContext context;
     private final Loop loop;
@@ -75,7 +112,7 @@ final class Dispatcher {
     private long iteration = -1;
 
     /** The parts that may reject or postpone a command. */
-    record Gates(Login login, NewPasswords passwords, PipelineOrder order, ClientPauses pauses, WakeWait wake) {}
+    record Checks(Login login, NewPasswords passwords, PipelineOrder order, ClientPauses pauses, WakeWait wake) {}
 
     /** The parts that run commands. */
     record Runners(
@@ -85,7 +122,7 @@ final class Dispatcher {
             LocalCommands localCommands,
             Transactions transactions) {}
 
-    Dispatcher(SessionParts parts, Gates gates, Runners runners) {
+    Dispatcher(SessionParts parts, Checks checks, Runners runners) {
         this.context = parts.client().node();
         this.loop = parts.client().loop();
         this.backpressure = parts.client().backpressure();
@@ -98,11 +135,11 @@ final class Dispatcher {
         this.quota = parts.quota();
         this.routing = parts.routing();
         this.counters = recorder.counters();
-        this.login = gates.login();
-        this.passwords = gates.passwords();
-        this.order = gates.order();
-        this.pauses = gates.pauses();
-        this.wake = gates.wake();
+        this.login = checks.login();
+        this.passwords = checks.passwords();
+        this.order = checks.order();
+        this.pauses = checks.pauses();
+        this.wake = checks.wake();
         this.reads = runners.reads();
         this.partitions = new PartitionReads(parts, login, order, reads);
         this.writes = runners.writes();
@@ -116,11 +153,76 @@ final class Dispatcher {
         return signatures;
     }
 
-    /** See {@link RouterSession#execute}. */
+    /**
+     * See {@link RouterSession#execute}.
+     *
+     * <p>The gates are direct calls in one method, not a list of objects: a plain command passes them without an
+     * allocation or a virtual call, and the JIT compiler inlines them here, not into the frontend's read loop.
+     */
     boolean offer(Args line, ReplySink replySink) {
         if (order.isSuspended() || blocked.isBlocked()) {
             return backpressure.apply();
         }
+        beginOffer();
+        ReplySink errorSink = replySink;
+        boolean isAllowed = false;
+        try {
+            Command command = context.commands().require(line);
+            Spec spec = command.spec();
+            if (login.mustWaitForUsers(command)) {
+                return waitAt(Gate.USERS);
+            }
+            ReplySink sink = recorder.measured(spec, line, replySink);
+            clientState.ran(spec.name());
+            login.check(command, line);
+            Args args = login.prepared(command, line);
+            subscriptions.check(spec);
+            isAllowed = true;
+
+            if (!passwords.tryAttachKeys(spec, line, args)) {
+                return waitAt(Gate.PASSWORDS);
+            }
+            if (pauses.isAny() && mustPause(command, args)) {
+                return waitAt(Gate.PAUSE);
+            }
+            if (quota.mustWait(spec, line)) {
+                return waitAt(Gate.QUOTA);
+            }
+            if (transactions.isOpen() && !spec.has(Flag.RUNS_IN_MULTI)) {
+                return queue(command, args, sink);
+            }
+            parts.consistency().requireHistoryFor(command);
+            if (scripts.mustWait(spec, line)) {
+                return waitAt(Gate.SCRIPT_CACHE);
+            }
+
+            sink = recorder.observed(spec, line, sink);
+            errorSink = sink;
+            Decision decision = routing.isPlain() ? Decision.ONE : routing.decide(command, args, transactions);
+            if (decision == Decision.HELD) {
+                return waitAt(Gate.MOVE);
+            }
+            if (decision == Decision.LATER) {
+                return waitAt(Gate.ROUTE);
+            }
+            if (signatures.mustWait(command, decision)) {
+                return waitAt(Gate.SIGNATURE);
+            }
+            if (wake.mustWait(command)) {
+                return waitAt(Gate.WAKE);
+            }
+            return start(command, args, decision, sink);
+        } catch (CommandException refused) {
+            if (mustWaitForLookup(line, refused.reply())) {
+                return waitAt(Gate.LOOKUP);
+            }
+            refuse(line, refused.reply(), isAllowed, errorSink);
+            return true;
+        }
+    }
+
+    /** Records the client's activity, and forgets the outcome of the previous offer. */
+    private void beginOffer() {
         if (iteration != loop.iteration()) {
             iteration = loop.iteration();
             clientState.touch();
@@ -128,79 +230,42 @@ final class Dispatcher {
         writing = false;
         isPostponed = false;
         paused(false);
-        ReplySink errorSink = replySink;
-        boolean isAllowed = false;
-        try {
-            Command command = context.commands().require(line);
-            if (login.mustWaitForUsers(command)) {
-                loop.schedule(backpressure::releaseIfAllAnswered, USERS_RETRY_MILLIS);
-                return backpressure.apply();
-            }
-            ReplySink sink = recorder.measured(command.spec(), line, replySink);
-            clientState.ran(command.spec().name());
-            login.check(command, line);
-            Args args = login.prepared(command, line);
-            subscriptions.check(command.spec());
-            isAllowed = true;
-            if (!passwords.tryAttachKeys(command.spec(), line, args)) {
-                return backpressure.apply();
-            }
-            if (pauses.isAny() && mustPause(command, args)) {
-                paused(true);
-                return postpone();
-            }
-            if (quota.mustWait(command.spec(), line)) {
-                return postpone();
-            }
-            if (transactions.isOpen() && !command.spec().has(Flag.RUNS_IN_MULTI)) {
-                return queue(command, args, sink);
-            }
-            parts.consistency().requireHistoryFor(command);
-            if (scripts.mustWait(command.spec(), line)) {
-                return backpressure.apply();
-            }
-            sink = recorder.observed(command.spec(), line, sink);
-            errorSink = sink;
-            Routing.Decision decision =
-                    routing.isPlain() ? Routing.Decision.ONE : routing.decide(command, args, transactions);
-            if (decision == Routing.Decision.HELD || decision == Routing.Decision.LATER) {
-                return decision == Routing.Decision.HELD ? postpone() : backpressure.apply();
-            }
-            if (signatures.mustWait(command, decision)) {
-                return backpressure.apply();
-            }
-            if (wake.mustWait(command)) {
-                return postpone();
-            }
-            if (tracking.tracksReads()) {
-                trackKeysOf(command, args);
-            }
-            if (decision == Routing.Decision.SEVERAL) {
-                return fanOut(new FanOut(parts, order, reads, writes, command, args.retained(), sink));
-            }
-            if (command.spec().has(Flag.BLOCKING)) {
-                Args kept = args.retained();
-                Optional<Blocking> blocking = command.parseBlocking(kept);
-                if (blocking.isPresent()) {
-                    return block(command, kept, blocking.get(), sink);
-                }
-            }
-            return run(command, args, scripts.wrap(command.spec(), args, sink));
-        } catch (CommandException refused) {
-            if (refused.reply().equals(RouterErrors.LOOKUP_PENDING)
-                    && !transactions.isOpen()
-                    && hasFlag(line, Flag.NO_AUTH)
-                    && login.mayWaitForLookup()) {
-                loop.schedule(backpressure::releaseIfAllAnswered, LOOKUP_RETRY_MILLIS);
-                return backpressure.apply();
-            }
-            // Redis also rejects a forbidden WATCH. But without a leader, this node may not know the users yet.
-            if ((isAllowed || RouterErrors.isUnavailable(refused.reply())) && hasFlag(line, Flag.WATCHES)) {
-                transactions.watchRefused();
-            }
-            refuse(line, refused.reply(), errorSink);
-            return true;
+    }
+
+    /** Leaves the offered command with the frontend. Always returns false. */
+    private boolean waitAt(Gate gate) {
+        paused(gate == Gate.PAUSE);
+        isPostponed = gate.postpones;
+        if (gate.retryMillis > 0) {
+            loop.schedule(backpressure::releaseIfAllAnswered, gate.retryMillis);
         }
+        return backpressure.apply();
+    }
+
+    private boolean mustWaitForLookup(Args line, Reply.Failure refusal) {
+        return refusal.equals(RouterErrors.LOOKUP_PENDING)
+                && !transactions.isOpen()
+                && hasFlag(line, Flag.NO_AUTH)
+                && login.mayWaitForLookup();
+    }
+
+    /** Starts a command that has passed all gates; returns false if the part that runs it cannot accept it yet. */
+    private boolean start(Command command, Args args, Decision decision, ReplySink sink) {
+        if (tracking.tracksReads()) {
+            trackKeysOf(command, args);
+        }
+        if (decision == Decision.SEVERAL) {
+            return fanOut(new FanOut(parts, order, reads, writes, command, args.retained(), sink));
+        }
+        Spec spec = command.spec();
+        if (spec.has(Flag.BLOCKING)) {
+            Args kept = args.retained();
+            Optional<Blocking> blocking = command.parseBlocking(kept);
+            if (blocking.isPresent()) {
+                return block(command, kept, blocking.get(), sink);
+            }
+        }
+        return run(command, args, scripts.wrap(spec, args, sink));
     }
 
     /** Starts to track the keys of a command that is about to run, or of the reads queued for an EXEC. */
@@ -282,7 +347,12 @@ final class Dispatcher {
         return isAccepted;
     }
 
-    private void refuse(Args line, Reply.Failure refusal, ReplySink sink) {
+    /** @param isAllowed whether the command had passed the checks of the login and of subscribed mode */
+    private void refuse(Args line, Reply.Failure refusal, boolean isAllowed, ReplySink sink) {
+        // Redis also rejects a forbidden WATCH. But without a leader, this node may not know the users yet.
+        if ((isAllowed || RouterErrors.isUnavailable(refusal)) && hasFlag(line, Flag.WATCHES)) {
+            transactions.watchRefused();
+        }
         Optional<Command> command = context.commands().find(line);
         if (command.filter(Transactions::isExec).isPresent()) {
             // multi.c, execCommandAbort: a rejected EXEC ends the transaction.
@@ -298,7 +368,6 @@ final class Dispatcher {
 
     /** Whether CLIENT PAUSE is in effect for this command in the session's database. */
     private boolean mustPause(Command command, Args args) {
-
         if (!login.isAuthenticated() || !pauses.holds(login.databaseId(), true)) {
             return false;
         }
@@ -344,11 +413,6 @@ final class Dispatcher {
         transactions.publishSize();
         sink.reply(Reply.QUEUED);
         return true;
-    }
-
-    private boolean postpone() {
-        isPostponed = true;
-        return backpressure.apply();
     }
 
     boolean isPostponed() {

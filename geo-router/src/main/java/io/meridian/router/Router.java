@@ -51,6 +51,7 @@ import io.meridian.router.stats.TrafficSample;
 import io.meridian.router.token.SessionTokens;
 import io.meridian.router.tracking.ChangeInterests;
 import io.meridian.router.tracking.TrackingContext;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -118,32 +119,6 @@ public final class Router {
             Counters counters,
             SessionTokens tokens,
             BlockedClients blockedClients,
-            LongReads longReads) {
-        this(
-                settings,
-                topology,
-                replicas,
-                credentials,
-                peers,
-                host,
-                counters,
-                tokens,
-                blockedClients,
-                longReads,
-                Environment.SYSTEM);
-    }
-
-    /** Creates a router with the given clocks and randomness, as a simulation does. */
-    public Router(
-            Settings settings,
-            Topology topology,
-            Map<String, Replica> replicas,
-            Credentials credentials,
-            Peers peers,
-            Host host,
-            Counters counters,
-            SessionTokens tokens,
-            BlockedClients blockedClients,
             LongReads longReads,
             Environment environment) {
         Catalog catalog = credentials.catalog();
@@ -197,7 +172,7 @@ public final class Router {
                 counters,
                 monitors,
                 new EdgeContext(
-                        new Edges(environment::nanos, counters.audit()),
+                        new Edges(environment.clock()::nanos, counters.audit()),
                         new CacheLinks(),
                         credentials,
                         tokens,
@@ -214,6 +189,11 @@ public final class Router {
         followReplicas();
         this.remoteAtStart =
                 routeTable.all().stream().filter(GroupRoute::isRemote).toList();
+    }
+
+    /** The node's clock. */
+    public NodeClock clock() {
+        return context.environment().clock();
     }
 
     private long metadataStalenessMillis() {
@@ -447,6 +427,11 @@ public final class Router {
     /** How long a request is held while it cannot be answered; at least 1. */
     public long requestTimeoutMillis() {
         return context.requestTimeoutMillis();
+    }
+
+    /** A number that no other node and no restart draws again. */
+    public long uniqueId() {
+        return context.environment().uniqueId();
     }
 
     /** Samples this node's commands for the given time, blocking meanwhile. */

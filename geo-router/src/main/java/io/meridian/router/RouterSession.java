@@ -137,7 +137,7 @@ public final class RouterSession implements Session {
         LocalCommands localCommands = new LocalCommands(this, parts, order, writes, transactions, node.remotes());
         this.dispatcher = new Dispatcher(
                 parts,
-                new Dispatcher.Gates(
+                new Dispatcher.Checks(
                         login,
                         new NewPasswords(parts, login, credentials.sasl()),
                         order,

@@ -44,7 +44,7 @@ public final class Sessions {
         this.credentials = credentials;
         this.environment = environment;
         credentials.attach(environment);
-        this.ids = new ClientIds(environment::epochMillis);
+        this.ids = new ClientIds(environment.clock()::wallMillis);
         this.killed = new KilledClients(environment);
         this.rules = new DatabaseRules(
                 new ClientPauses(environment, this::resume), new IdleTimeouts(), new NotificationFilter());
@@ -215,7 +215,7 @@ public final class Sessions {
 
     /** @param count evaluated repeatedly, on each loop's thread */
     private boolean awaitNone(long millis, ToLongFunction<LoopContext> count) throws InterruptedException {
-        long deadline = environment.nanos() + millis * 1_000_000;
+        long deadline = environment.clock().nanos() + millis * 1_000_000;
         while (true) {
             AtomicLong inFlight = new AtomicLong();
             CountDownLatch counted = new CountDownLatch(loopContexts.size());
@@ -225,14 +225,14 @@ public final class Sessions {
                     counted.countDown();
                 });
             }
-            boolean allCounted = counted.await(deadline - environment.nanos(), TimeUnit.NANOSECONDS);
+            boolean allCounted = counted.await(deadline - environment.clock().nanos(), TimeUnit.NANOSECONDS);
             if (allCounted && inFlight.get() == 0) {
                 return true;
             }
-            if (environment.nanos() - deadline >= 0) {
+            if (environment.clock().nanos() - deadline >= 0) {
                 return false;
             }
-            environment.sleep(POLL_MILLIS);
+            environment.clock().sleep(POLL_MILLIS);
         }
     }
 }

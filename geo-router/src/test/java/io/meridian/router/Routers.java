@@ -6,6 +6,7 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.Topology;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.budget.TimeBudgets;
+import io.meridian.router.common.Environment;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
@@ -22,6 +23,7 @@ import io.meridian.router.testing.RouterHost;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.testing.Topologies;
 import io.meridian.router.tracking.ChangeInterests;
+import io.meridian.time.NodeClock;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -87,10 +89,10 @@ public final class Routers {
                 credentials,
                 peers,
                 new RouterHost(),
-                new Counters(AllCommands.TABLE),
+                new Counters(AllCommands.TABLE, Environment.of(NodeClock.ofSystem())),
                 SingleNode.tokens(),
                 new BlockedClients(time::nanos, 1 << 24),
-                new LongReads(),
+                new LongReads(Environment.of(NodeClock.ofSystem())),
                 time.environment(ids));
     }
 

@@ -10,7 +10,7 @@ import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.RaftMember;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

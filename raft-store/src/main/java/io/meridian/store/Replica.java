@@ -3,52 +3,77 @@ package io.meridian.store;
 
 import com.alipay.sofa.jraft.Node;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.database.MetadataDocument;
+import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Sleepers;
-import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.ReplicaStatus;
+import io.meridian.store.common.ReplicaStatus.Role;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.disk.PeerDisks;
+import io.meridian.store.disk.QuorumDiskSpace;
+import io.meridian.store.eviction.Evictions;
+import io.meridian.store.eviction.KeyUsageTicker;
 import io.meridian.store.eviction.PeerMemory;
 import io.meridian.store.expiry.ActiveExpiry;
+import io.meridian.store.expiry.SleeperExpiry;
 import io.meridian.store.files.BootstrapState;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.leader.Followers;
+import io.meridian.store.leader.GroupFeatureLevel;
+import io.meridian.store.leader.LeaderTransfer;
 import io.meridian.store.leader.Leadership;
 import io.meridian.store.membership.LocalReplica;
 import io.meridian.store.membership.Members;
+import io.meridian.store.propose.AdmissionQueue;
 import io.meridian.store.propose.Batcher;
+import io.meridian.store.propose.CommitPush;
+import io.meridian.store.propose.Linger;
+import io.meridian.store.raft.Applier;
 import io.meridian.store.raft.ApplyProgress;
+import io.meridian.store.raft.EntryBuilder;
 import io.meridian.store.raft.Freshness;
+import io.meridian.store.raft.LaggingReplicas;
+import io.meridian.store.raft.LeaderLog;
+import io.meridian.store.raft.LogRetention;
 import io.meridian.store.raft.RaftMember;
+import io.meridian.store.raft.SnapshotOffers;
+import io.meridian.store.raft.SnapshotRecovery;
+import io.meridian.store.raft.SnapshotSchedule;
 import io.meridian.store.read.FreshnessAnswers;
-import io.meridian.store.read.LinearizableRead;
 import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
+import io.meridian.store.read.ReadQuorum;
+import io.meridian.store.sleep.ExpiryWaits;
 import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepFileClient;
+import io.meridian.store.sleep.SleepGate;
 import io.meridian.store.sleep.SleepScheduler;
+import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.DatabaseWalk;
 import io.meridian.store.state.DigestCoordinator;
+import io.meridian.store.state.EffectListeners;
 import io.meridian.store.state.MoveSourceReplica;
 import io.meridian.store.state.ReplicaDigest;
 import io.meridian.store.time.GroupClock;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -60,33 +85,57 @@ import org.slf4j.LoggerFactory;
 /**
  * One group's copy on this node: accepts writes while it leads, serves reads, and keeps its state durable.
  *
+ * <p>This class builds the replica's components, starts, ticks and closes them in order, and passes requests on: writes
+ * to {@link SleepGate} and {@link Batcher}, reads to {@link ReplicaReads}.
+ *
  * <p>Thread-safe. Only {@link #read} blocks, while an entry is being applied, and the methods that say so.
  */
 public final class Replica implements LocalReplica, io.meridian.engine.entry.Replica {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
+    /** An entry lingers for at most twice the latency of recent entries; see ADR 0047. */
+    private static final int LINGER_PERCENT_MAX = 200;
+
     private final StoreContext context;
     private final String group;
     private final StoreTuning tuning;
     private final ReplicaFolder folder;
-    private final ReplicaParts parts;
-    // Copied from the parts, because requests use them constantly.
-    private final ReplicaCounters counters;
-    private final Consumer<NumberedView> countLookups;
-    private final Freshness freshness;
+    private final ReplicaCounters counters = new ReplicaCounters();
+
+    // The state and its files.
     private final GroupClock clock;
     private final AppliedState state;
+    private final EffectListeners effectListeners = new EffectListeners();
+    private final ReplicaSleep sleep;
+    private final ReplicaSegments segments;
+    private final SnapshotSchedule snapshots;
+    private final SnapshotOffers offers;
+
+    // The log and the group.
+    private final Applier applier;
     private final RaftMember raft;
     private final ApplyProgress progress;
-    private final Batcher batcher;
-
-    private final ReadIndexes readIndexes;
-    private final NewestState newest;
-    private final Leadership leadership;
-    private final ReplicaTicker ticker;
     private final Members members;
+    private final Leadership leadership;
+    private final LeaderTransfer transfer;
+    private final Followers followers;
+    private final GroupFeatureLevel level;
+
+    // Writes.
+    private final SleepGate gate;
+    private final Batcher batcher;
+    private final Evictions evictions;
+
+    // Reads.
+    private final Freshness freshness;
+    private final FreshnessAnswers freshnessAnswers;
     private final OfflineReads offline;
-    private volatile boolean isClosed;
+    private final ReplicaReads reads;
+
+    // Periodic work.
+    private final ReplicaTicker ticker;
+    private final KeyUsageTicker keyUsage;
+    private final SleeperExpiry sleeperExpiry;
 
     Replica(
             StoreContext context,
@@ -100,21 +149,164 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         this.group = membership.group();
         this.tuning = context.tuning();
         this.folder = folder;
-        this.parts = new ReplicaParts(this, context, membership, folder, peerDisks, peerMemory, scheduler, wallMicros);
-        this.counters = parts.counters;
-        this.freshness = parts.freshness;
-        this.clock = parts.clock;
-        this.state = parts.state;
-        this.raft = parts.raft;
-        this.progress = parts.progress;
-        this.batcher = parts.batcher;
-        this.readIndexes = parts.readIndexes;
-        this.newest = parts.newest;
-        this.leadership = parts.leadership;
-        this.ticker = parts.ticker;
-        this.members = parts.members;
-        this.offline = parts.offline;
-        this.countLookups = counters::countLookups;
+        NodeClock nodeClock = context.clock();
+
+        // The state and its files.
+        this.clock = new GroupClock(nodeClock);
+        AppliedWaiters waiters = new AppliedWaiters();
+        this.state =
+                new AppliedState(group, context.commands(), clock, context.walkMemory(), nodeClock, context.random());
+        this.sleep = new ReplicaSleep(group, folder, state, scheduler, new SleepFileClient(context, this::membership));
+        this.freshness = new Freshness(effectListeners::startDelivering, nodeClock);
+        var log = new ReplicaSegments.Log(
+                this::raftMember, this::isLeader, this::deliveredIndex, this::stepDown, this::stop);
+        this.segments = new ReplicaSegments(context, group, folder, state, freshness, sleep, log);
+        SnapshotFiles files = new SnapshotFiles(
+                group,
+                context.background(),
+                context.disk(),
+                counters,
+                bytes -> context.memory().fits(bytes + scheduler.reclaimableBytes()),
+                sleep,
+                segments.folder(),
+                nodeClock);
+        state.watch(effectListeners.names());
+
+        // The log, and the writes and reads that go through it.
+        this.applier =
+                new Applier(group, context.commands(), state, counters, files, waiters, effectListeners, nodeClock);
+        this.raft = new RaftMember(context, membership, folder, applier, state, freshness, counters);
+        this.progress = new ApplyProgress(state, raft, waiters, nodeClock);
+        this.evictions = new Evictions(
+                context.memory(),
+                () -> peerMemory.excessOf(group),
+                state,
+                tuning.entriesInFlightMax(),
+                context.random());
+        this.keyUsage = new KeyUsageTicker(context.memory(), state, context.random());
+        this.batcher = newBatcher();
+        ReadQuorum quorum = new ReadQuorum(
+                progress, counters, raft, context.transport(), batcher, freshness, tuning.readDeadlineMillis());
+        ReadIndexes readIndexes = new ReadIndexes(quorum, counters, tuning.readDeadlineMillis(), nodeClock);
+        this.leadership =
+                new Leadership(context, clock, state, raft, batcher, readIndexes, freshness, progress, folder::epoch);
+        applier.listen(leadership);
+        this.freshnessAnswers = new FreshnessAnswers(
+                raft.configuration(),
+                tuning,
+                clock,
+                batcher,
+                readIndexes,
+                freshness,
+                progress,
+                raft.guard(),
+                nodeClock);
+        this.members = new Members(context, this, raft, folder, freshness, applier, batcher, segments.repair());
+        this.gate =
+                new SleepGate(context, sleep, new ExpiryWaits(context, state, clock, sleep), batcher, members::refusal);
+        this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate);
+
+        // The periodic work, and recovery.
+        this.snapshots = new SnapshotSchedule(
+                group,
+                tuning.snapshots(),
+                folder,
+                context.disk(),
+                applier,
+                state,
+                files,
+                new LaggingReplicas(
+                        members::otherNodes,
+                        context.transport()::isConnected,
+                        members.replacements()::acknowledgedIndex,
+                        nodeClock),
+                new LogRetention(context, folder, raft),
+                raft,
+                nodeClock);
+        this.followers = new Followers(
+                batcher::isLeading,
+                raft,
+                raft.configuration(),
+                raft::acknowledgedIndex,
+                context.transport()::isConnected,
+                tuning.electionTimeoutMillis());
+        QuorumDiskSpace space =
+                new QuorumDiskSpace(context.disk(), peerDisks, members::otherVoters, followers::keepsUp);
+        this.ticker = new ReplicaTicker(
+                group,
+                tuning,
+                folder,
+                context.disk(),
+                space,
+                batcher,
+                state,
+                clock,
+                readIndexes,
+                freshness,
+                raft,
+                snapshots,
+                effectListeners,
+                nodeClock);
+        this.level = new GroupFeatureLevel(
+                context.commands().levels(), raft.configuration(), context.transport(), state, batcher);
+        this.transfer = LeaderTransfer.of(context, peerDisks, members, followers, batcher, raft, leadership);
+        this.offline = new OfflineReads(context, folder, raft, state, progress, freshness, clock, wallMicros);
+        NewestState newest = new NewestState(state, clock, batcher, progress, counters, tuning.readDeadlineMillis());
+        this.reads = new ReplicaReads(
+                context, group, state, freshness, clock, members, offline, readIndexes, newest, counters);
+        this.offers = new SnapshotOffers(
+                context, folder, sleep.folder(), snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
+        applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
+        sleep.resignWith(this::stepDown);
+    }
+
+    private Batcher newBatcher() {
+        LeaderLog log = new LeaderLog(
+                raft,
+                state,
+                new EntryBuilder(
+                        context.memory(),
+                        evictions,
+                        clock,
+                        state,
+                        context.commands(),
+                        tuning.entriesInFlightMax(),
+                        context.random()),
+                evictions,
+                freshness,
+                counters,
+                new CommitPush(context.alarms(), counters, this::pushCommit),
+                context.alarms());
+        return new Batcher(
+                tuning,
+                counters,
+                log,
+                new AdmissionQueue(tuning.waitingBytesMax(), state::groupLevel),
+                new Linger(LINGER_PERCENT_MAX),
+                context.clock());
+    }
+
+    private int pushCommit() {
+        long term = batcher.term();
+        return term < 0 ? 0 : context.transport().pushCommit(raft.raftName(), term, state.appliedIndex());
+    }
+
+    private void stop(String reason) {
+        applier.stop(reason);
+    }
+
+    /** Applier thread only, which would learn of the step-down only after its current entry. */
+    private boolean stepDown() {
+        String reason = "it cannot apply its log";
+        boolean hasLed = raft.stepDown(reason);
+        if (hasLed) {
+            leadership.onSteppedDown(reason);
+        }
+        return hasLed;
+    }
+
+    private void resign() {
+        transfer.resign(() -> leadership.onSteppedDown("it cannot apply an entry"));
     }
 
     /**
@@ -122,11 +314,19 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
      * others must first remember joins on a later tick.
      */
     void start() throws StoreException {
-        members.groupJoin().tick();
-        members.participate();
+        segments.open();
+        sleep.open();
+        try {
+            members.groupJoin().tick();
+            members.participate();
+        } catch (StoreException | RuntimeException failed) {
+            sleep.close();
+            closeFiles();
+            throw failed;
+        }
         if (!raft.isStarted() && !state.isPaused()) {
             LOG.info(
-                    "group {}: this node starts with an empty directory, and joins once it has " + "reached {}",
+                    "group {}: this node starts with an empty directory, and joins once it has reached {}",
                     group(),
                     bootstrapState().others());
         }
@@ -165,7 +365,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public long leaderIndex() {
-        return parts.freshnessAnswers.leaderIndex();
+        return freshnessAnswers.leaderIndex();
     }
 
     @Override
@@ -180,17 +380,17 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     /** This replica as the source of a move. */
     public MoveSourceReplica moveSource() {
-        return new MoveSourceReplica(state, parts.evictions::freeBytes, parts.gate);
+        return new MoveSourceReplica(state, evictions::freeBytes, gate);
     }
 
     @Override
     public int featureLevel() {
-        return parts.level.current();
+        return level.current();
     }
 
     @Override
     public List<String> nodesBelowLevel(int wanted) {
-        return parts.level.awaited(wanted);
+        return level.awaited(wanted);
     }
 
     @Override
@@ -206,16 +406,12 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public boolean isServing() {
-        return freshness.isKnown() && clock.isSet() && hasUsableState();
-    }
-
-    private boolean hasUsableState() {
-        return state.failure() == null && !state.isLoading() && !isClosed && !members.isDisputed();
+        return reads.isServing();
     }
 
     @Override
     public boolean isReadable() {
-        return isServing() || (offline.isActive() && hasUsableState());
+        return reads.isReadable();
     }
 
     @Override
@@ -238,17 +434,28 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public Optional<Reply.Failure> stoppedError() {
-        return io.meridian.engine.entry.Replica.super.stoppedError().or(this::failure);
-    }
-
-    private Optional<Reply.Failure> failure() {
-        return state.failure() == null ? Optional.empty() : Optional.of(state.stopped());
+        return io.meridian.engine.entry.Replica.super.stoppedError().or(reads::failure);
     }
 
     /** The status of the replica and its group. Briefly takes a JRaft lock, so do not call it per request. */
     @Override
     public ReplicaStatus status() {
-        return parts.statusOf(this);
+        long staleness = stalenessMillis();
+        // Read before the commit index, so that the commit index cannot be the lower one.
+        long applied = appliedIndex();
+        return new ReplicaStatus(
+                group(),
+                isLeader() ? Role.LEADER : raft.configuration().shouldVote() ? Role.FOLLOWER : Role.LEARNER,
+                leader(),
+                isServing(),
+                applied,
+                Math.max(raft.committedIndex(), applied),
+                staleness == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(staleness),
+                clock.wallAheadMillis(),
+                featureLevel(),
+                Optional.ofNullable(state.failure()),
+                degradation(),
+                isReadable() ? offline.stalenessMillis() : OptionalLong.empty());
     }
 
     @Override
@@ -278,7 +485,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public boolean hasRecords(int database) {
-        return parts.segments.hasAllOf(database);
+        return segments.folder().hasAllOf(database);
     }
 
     @Override
@@ -311,18 +518,12 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public Reply read(int database, int number, Query query) {
-        return isReadable() ? state.answer(database, number, query, countLookups) : notServing();
+        return reads.read(database, number, query);
     }
 
     @Override
     public @Nullable Reply tryRead(int database, int number, Query query) {
-        return isReadable() ? state.tryAnswer(database, number, query, countLookups) : notServing();
-    }
-
-    private Reply notServing() {
-        return failure()
-                .orElseGet(() -> FailureKind.LOADING.failure(
-                        "the replica of group " + group() + " on this node has not caught up yet"));
+        return reads.tryRead(database, number, query);
     }
 
     @Override
@@ -365,26 +566,23 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public void onEffects(Consumer<List<Effects.Effect>> listener, Runnable missed, Effects.Interest interest) {
-        parts.effectListeners.onEffects(listener, missed);
+        effectListeners.onEffects(listener, missed);
         state.interest(interest);
     }
 
     @Override
     public Runnable whenChanged(int database, int number, Bytes key, Runnable action) {
-        return parts.effectListeners.add(new Effects.Name(database, number, key), action);
+        return effectListeners.add(new Effects.Name(database, number, key), action);
     }
 
     @Override
     public void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion) {
-        counters.linearizableReads.increment();
-        long deadline = context.clock().nanos() + tuning.readDeadlineMillis() * 1_000_000;
-        var read = new LinearizableRead(newest, database, number, query, reader, completion, deadline, context.clock());
-        readIndexes.add(read, query.isShort() ? reader : Runnable::run); // the threads for long reads may be busy
+        reads.readLinearizable(database, number, query, reader, completion);
     }
 
     @Override
     public void submit(CommandBatch batch, CommandBatch.Completion completion) {
-        parts.gate.submit(batch, completion);
+        gate.submit(batch, completion);
     }
 
     /** The bytes of admitted batches that have not completed. */
@@ -410,21 +608,41 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public Sleepers sleepers() {
-        return parts.gate;
+        return gate;
     }
 
     /** Puts this replica's databases to sleep, and wakes them. */
     public ReplicaSleep sleep() {
-        return parts.sleep;
+        return sleep;
     }
 
     /** Has a snapshot taken without delay if databases have gone to sleep, so that they are asleep after a restart. */
     public void saveSleepersSoon() {
-        parts.snapshots.saveSleepersSoon();
+        snapshots.saveSleepersSoon();
     }
 
-    ReplicaParts parts() {
-        return parts;
+    ReplicaSegments segments() {
+        return segments;
+    }
+
+    SnapshotSchedule snapshots() {
+        return snapshots;
+    }
+
+    SnapshotOffers offers() {
+        return offers;
+    }
+
+    SleeperExpiry sleeperExpiry() {
+        return sleeperExpiry;
+    }
+
+    Batcher batcher() {
+        return batcher;
+    }
+
+    private RaftMember raftMember() {
+        return raft;
     }
 
     AppliedState state() {
@@ -469,18 +687,28 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     /** This replica as the source of backups. */
     public ReplicaSource source() {
-        return new ReplicaSource(this, state, parts.snapshots, raft, folder, context);
+        return new ReplicaSource(this, state, snapshots, raft, folder, context);
     }
 
     /** Starts a walk over a database; empty while an entry is being applied or another walk is open. */
     public Optional<DatabaseWalk> walk(int database) {
-        return parts.snapshots.walk(database);
+        return snapshots.walk(database);
+    }
+
+    /**
+     * Like {@link #walk}, but blocks until a walk can start; empty on timeout. New digests wait meanwhile.
+     *
+     * @param check runs before each attempt, and may throw to end the wait
+     */
+    public Optional<DatabaseWalk> awaitWalk(int database, Duration timeout, Runnable check)
+            throws InterruptedException {
+        return snapshots.awaitWalk(database, timeout, check);
     }
 
     /** Starts a snapshot of the applied state. The callback runs on any thread, with true once all of it is on disk. */
     public void snapshot(Consumer<Boolean> whenDone) {
         if (raft.isStarted()) {
-            parts.snapshots.saveUpTo(appliedIndex(), whenDone);
+            snapshots.saveUpTo(appliedIndex(), whenDone);
         } else {
             whenDone.accept(false);
         }
@@ -497,11 +725,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
      */
     @Override
     public boolean transferLeadership(Optional<String> to, Duration timeout) {
-        return parts.transfer.transferTo(to, timeout);
+        return transfer.transferTo(to, timeout);
     }
 
     void transferLeadershipBeforeShutdown() {
-        parts.transfer.transferBeforeShutdown(this::leadsOthers);
+        transfer.transferBeforeShutdown(this::leadsOthers);
     }
 
     /** Whether this replica leads and is not the sole voter. */
@@ -512,13 +740,22 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     /** Transfers leadership and leaves the group. Blocks until the log is closed, a few seconds at most. */
     void close() {
         transferLeadershipBeforeShutdown();
-        isClosed = true;
-        parts.sleep.close();
+        reads.close();
+        sleep.close();
         ticker.close();
         raft.stop();
         leadership.stop("the node is closing");
         progress.close();
-        parts.closeSegments();
+        digestCoordinator().close();
+        closeFiles();
+    }
+
+    /** Call it after Raft has stopped. */
+    private void closeFiles() {
+        raft.guard().close();
+        // The node no longer needs space to replay this log.
+        var _ = applier.sinceSnapshot().reset(0);
+        segments.close();
     }
 
     /** Does the replica's periodic work that needs no disk access. Call it on every tick of the store. */
@@ -530,8 +767,22 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         }
         members.tick();
         offline.tick(leadership);
-        if (raft.isStarted()) {
-            parts.tick(storeSeconds);
+        if (!raft.isStarted()) {
+            return;
+        }
+        leadership.checkClocks();
+        followers.tick(context.clock().nanos());
+        ticker.tick();
+        keyUsage.tick(storeSeconds);
+        evictions.shrink(batcher);
+        transfer.tick();
+        level.tick();
+        sleep.tick();
+        sleeperExpiry.tick();
+        segments.repair().tick();
+        raft.guard().releaseApplied();
+        if (snapshots.needsEntry()) {
+            freshnessAnswers.unstall();
         }
     }
 
@@ -544,12 +795,12 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     void diskTick(long shrunkBytesMax) {
         if (raft.isStarted()) {
             ticker.diskTick(shrunkBytesMax);
-            parts.sleep.diskTick();
+            sleep.diskTick();
         }
         try {
             members.participate();
         } catch (StoreException unusable) {
-            parts.applier.stop(String.valueOf(unusable.getMessage()));
+            applier.stop(String.valueOf(unusable.getMessage()));
         }
     }
 
@@ -558,23 +809,22 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
      * it.
      */
     long peakBytes() {
-        return state.failure() != null
-                ? memoryBytes()
-                : parts.applier.sinceSnapshot().peakBytes();
+        return state.failure() != null ? memoryBytes() : applier.sinceSnapshot().peakBytes();
     }
 
     /** The age of the replica's disk write in progress; 0 if there is none. */
     long writingNanos() {
-        return Math.max(raft.storage().writingNanos(), parts.segments.writer().writingNanos());
+        return Math.max(
+                raft.storage().writingNanos(), segments.folder().writer().writingNanos());
     }
 
     /** Handles this group's staleness probes and their answers. */
     FreshnessAnswers freshnessAnswers() {
-        return parts.freshnessAnswers;
+        return freshnessAnswers;
     }
 
     DigestCoordinator digestCoordinator() {
-        return parts.applier.digestCoordinator();
+        return applier.digestCoordinator();
     }
 
     Leadership leadership() {

@@ -13,6 +13,7 @@ import io.meridian.store.log.Folders;
 import io.meridian.store.logstorage.LostWrites;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWriter;
+import io.meridian.store.lost.SetAsideFolder;
 import io.meridian.store.membership.ClosedReplicas;
 import io.meridian.store.membership.RestoredGroups;
 import io.meridian.store.snapshot.RetainedSnapshots;
@@ -21,7 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -48,6 +51,23 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         } catch (IOException failed) {
             return !(failed instanceof NoSuchFileException);
         }
+    }
+
+    /** The folders that may have segment files: those of current and old replicas, and one for the operator. */
+    List<Path> segmentFolders() throws IOException {
+        Path store = options.directory();
+        List<Path> folders = new ArrayList<>();
+        for (SetAsideFolder old : SetAsideFolder.allIn(store)) {
+            folders.add(ReplicaFolder.segmentsIn(old.path().resolve("replica")));
+        }
+        Path groups = store.resolve("groups");
+        if (Files.isDirectory(groups)) {
+            try (Stream<Path> replicas = Files.list(groups)) {
+                replicas.map(ReplicaFolder::segmentsIn).forEach(folders::add);
+            }
+        }
+        folders.add(store.resolve("salvage"));
+        return folders;
     }
 
     ReplicaFolder open(Membership membership) throws StoreException {
@@ -101,7 +121,8 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                 ReplicaFolder.allSnapshotsIn(folder.directory()).entrySet()) {
             terms.put(snapshot.getKey(), RetainedSnapshots.termOf(snapshot.getValue()));
         }
-        return new LostWrites(folder.log(), folder.epoch(), folder.lastIndexIn(epoch.getNumber()), terms);
+        long committed = Math.max(folder.persistedCommitIndex(), folder.newestSnapshot());
+        return new LostWrites(folder.log(), folder.epoch(), folder.lastIndexIn(epoch.getNumber()), terms, committed);
     }
 
     /** Finds out whether the group's folders of lost writes from versions before 0.4.0 are complete. */
@@ -146,7 +167,11 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
             }
             // The replica's epoch is the higher one if a failover was abandoned.
             if (folder.epoch() != membership.epoch().getNumber()) {
-                setAside(membership, folder);
+                // A failover in progress may yet keep more entries. The version that ends it releases the replica
+                // again.
+                if (membership.epoch().getSource().isEmpty()) {
+                    setAside(membership, folder);
+                }
             } else if (isInDoubt) {
                 keep(membership, "the metadata group was failed over, and may have forgotten that this node voted");
             } else if (stalenessMillis > ABSENT_MILLIS

@@ -24,7 +24,7 @@ import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.NoDigestException;
 import io.meridian.store.state.ReplicaDigest;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -193,7 +193,7 @@ public final class ReplicaSource implements Source {
             if (waitedMillis > CATCH_UP_MILLIS) {
                 throw new IOException("the replica on this node is not catching up with a leader");
             }
-            Thread.sleep(PAUSE_MILLIS); // polled: a replica does not signal when it becomes fresh
+            nodeClock.sleep(PAUSE_MILLIS); // polled: a replica does not signal when it becomes fresh
             waitedMillis = TimeUnit.NANOSECONDS.toMillis(nodeClock.nanos() - startedNanos);
         }
     }
@@ -225,7 +225,7 @@ public final class ReplicaSource implements Source {
         if (!replica.isServing()) {
             throw new IOException("the replica on this node has stopped, or is installing a snapshot");
         }
-        Thread.sleep(PAUSE_MILLIS); // polled: a replica does not signal when a walk finishes or when it stops
+        nodeClock.sleep(PAUSE_MILLIS); // polled: a replica does not signal when a walk finishes or when it stops
     }
 
     private Saved withDigest(InputStream snapshot, Sleepers sleepers, long bytes, long snapshotIndex)

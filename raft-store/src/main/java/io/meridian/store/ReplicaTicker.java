@@ -15,7 +15,7 @@ import io.meridian.store.read.ReadIndexes;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.EffectListeners;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

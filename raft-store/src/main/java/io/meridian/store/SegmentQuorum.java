@@ -9,7 +9,6 @@ import io.meridian.store.segment.repair.SegmentCopies;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -77,7 +76,7 @@ final class SegmentQuorum implements ReplicaRepair.Voters {
                 nextAttemptNanos = answeredNanos + Math.max(VALID_NANOS, 2 * waitedNanos);
                 return false;
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            context.clock().park(POLL_NANOS);
         }
     }
 

@@ -11,7 +11,7 @@ import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.read.ProbeLink;
 import io.meridian.store.time.ClockOffset;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -87,14 +87,13 @@ final class StalenessProbe implements AutoCloseable {
                 .setVersion(PeerMemory.versionOf(held));
         for (Replica replica : followers) {
             question.addGroups(replica.group());
-            List<Integer> overdue = replica.parts().sleeperExpiry.overdue();
+            List<Integer> overdue = replica.sleeperExpiry().overdue();
             if (!overdue.isEmpty()) {
                 question.putExpired(
                         replica.group(),
                         ExpiredDatabases.newBuilder().addAllIds(overdue).build());
             }
-            if (replica.freshnessAnswers().isStalled()
-                    || replica.parts().snapshots.needsEntry()) {
+            if (replica.freshnessAnswers().isStalled() || replica.snapshots().needsEntry()) {
                 question.addStalled(replica.group());
             }
         }
@@ -115,7 +114,7 @@ final class StalenessProbe implements AutoCloseable {
         for (GroupFreshness group : answer.getGroupsList()) {
             Replica replica = replicas.get(group.getGroup());
             if (replica != null) {
-                replica.parts().snapshots.retention().floors().update(group.getRetentionFloorsMap());
+                replica.snapshots().retention().floors().update(group.getRetentionFloorsMap());
                 replica.freshnessAnswers()
                         .onAnswer(group, askedNanos, group.getTimeMicros() + elapsed, distance.widthMicros());
             }

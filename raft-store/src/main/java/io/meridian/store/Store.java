@@ -5,6 +5,7 @@ import io.grpc.BindableService;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.failpoint.Failpoints;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.PeriodicTask;
@@ -17,6 +18,7 @@ import io.meridian.store.eviction.PeerMemory;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.FeatureLevelFile;
 import io.meridian.store.files.FileErrors;
+import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
@@ -35,13 +37,15 @@ import io.meridian.store.raft.RestoredReplica;
 import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.sleep.SleepScheduler;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +78,7 @@ public final class Store implements AutoCloseable {
     private final PeerTransport transport;
     private final CommandTable commands;
     private final NodeClock clock;
+    private final Failpoints failpoints = new Failpoints();
     private final WallClocks wallClocks;
     private final FileChannel lockFile;
     private final FeatureLevelFile levelFile;
@@ -118,7 +123,7 @@ public final class Store implements AutoCloseable {
         this.levelFile = levelFile;
         this.directories = new ReplicaDirectories(options, commands);
         this.lockFile = lockFile;
-        this.disk = new DiskSpace(options.directory(), options.tuning().freeBytesMin());
+        this.disk = new DiskSpace(options.directory(), options.tuning().freeBytesMin(), failpoints);
         this.diskMonitor = new DiskMonitor(options, disk, clock);
         this.diskWork = new PeriodicTask(environment.diskWork(), this::diskTick);
         this.spaceWork = new PeriodicTask(environment.spaceWork(), diskMonitor::checkSpace);
@@ -134,7 +139,7 @@ public final class Store implements AutoCloseable {
                 new MemoryPauses(walkMemory::heapBytes, () -> memory.rules().bytesMax(), clock::nanos);
         this.openedNanos = clock.nanos();
         NodeSegments segments = new NodeSegments(clock, environment.background());
-        segments.searchIn(new SegmentPlaces(options.directory()));
+        segments.searchIn(directories::segmentFolders);
         this.context = new StoreContext(
                 options,
                 commands,
@@ -154,6 +159,16 @@ public final class Store implements AutoCloseable {
                 environment.timers(),
                 environment.alarms(),
                 environment.background());
+    }
+
+    /** The node's failpoints. */
+    public Failpoints failpoints() {
+        return failpoints;
+    }
+
+    /** The node's clock. */
+    public NodeClock clock() {
+        return clock;
     }
 
     /** Opens a store with the threads and randomness of a real node. */
@@ -179,12 +194,12 @@ public final class Store implements AutoCloseable {
         FileChannel lockFile;
         try {
             Files.createDirectories(directory);
-            lockFile = StoreDirectory.lock(directory);
+            lockFile = lock(directory);
         } catch (IOException failed) {
             throw new StoreException(directory + " cannot be used: " + FileErrors.text(failed), failed);
         }
         try {
-            StoreDirectory.claim(options);
+            claim(options);
             FeatureLevelFile levelFile = FeatureLevelFile.open(directory, commands.levels());
             RaftSettings.load();
             Store store = new Store(options, transport, channels, commands, environment, levelFile, lockFile);
@@ -195,11 +210,51 @@ public final class Store implements AutoCloseable {
             store.spaceWork.repeat(QUIET_TICKS * millis);
             return store;
         } catch (IOException failed) {
-            StoreDirectory.unlock(lockFile);
+            unlock(lockFile);
             throw new StoreException(directory + " cannot be used: " + FileErrors.text(failed), failed);
         } catch (StoreException | RuntimeException | Error refused) {
-            StoreDirectory.unlock(lockFile);
+            unlock(lockFile);
             throw refused;
+        }
+    }
+
+    /** Ensures that one process at a time uses the directory. */
+    private static FileChannel lock(Path directory) throws IOException, StoreException {
+        FileChannel file =
+                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        boolean locked = false;
+        try {
+            locked = file.tryLock() != null;
+        } catch (OverlappingFileLockException sameProcess) {
+            LOG.debug("{} is in use by this process", directory);
+        } finally {
+            if (!locked) {
+                file.close();
+            }
+        }
+        if (!locked) {
+            throw new StoreException(directory + " is in use by another node or process");
+        }
+        return file;
+    }
+
+    /** Ensures that the directory is always used by the same node. */
+    private static void claim(StoreOptions options) throws StoreException, IOException {
+        IdentityFile file = new IdentityFile(options.directory(), "node");
+        if (file.exists()) {
+            Map<String, String> identity = file.read();
+            file.require(identity, "cluster", options.cluster());
+            file.require(identity, "node", options.node());
+        } else {
+            file.write(Map.of("cluster", options.cluster(), "node", options.node()));
+        }
+    }
+
+    private static void unlock(FileChannel file) {
+        try {
+            file.close();
+        } catch (IOException failed) {
+            LOG.warn("the lock of a store cannot be closed: {}", failed.toString());
         }
     }
 
@@ -249,18 +304,11 @@ public final class Store implements AutoCloseable {
         replica.members().setDesired(membership, preferredLeader);
         RestoredReplica.adoptSegments(
                 folder, membership, context.transport().self().node());
-        replica.parts().openFiles();
-        try {
-            replica.start();
-        } catch (StoreException | RuntimeException failed) {
-            replica.sleep().close();
-            replica.parts().closeSegments();
-            throw failed;
-        }
+        replica.start();
         if (kept.isPresent() && !replica.members().hasEntries()) {
             replica.close();
             keptVoters().reopen(kept.get(), folder);
-        } else if (replica.members().hasDiverged()) {
+        } else if (replica.members().hasDivergedAtStart()) {
             replica.close();
             directories.setAside(membership, folder);
         } else {
@@ -556,7 +604,7 @@ public final class Store implements AutoCloseable {
             repair().close();
             environment.background().shutdown();
         } finally {
-            StoreDirectory.unlock(lockFile);
+            unlock(lockFile);
         }
     }
 

@@ -28,8 +28,8 @@ import io.meridian.store.membership.JoinClient;
 import io.meridian.store.peer.PeerGuard;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.segment.repair.SegmentServer;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -109,6 +109,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         }
         JoinResponse.Builder response = JoinResponse.newBuilder()
                 .setHasCopy(hasData || (replica != null && replica.members().hasEntries()));
+        response.setBegunEpoch(replica == null ? 0 : replica.members().begunEpoch());
         long applied = replica == null ? 0 : replica.incarnation();
         response.setIncarnation(applied == 0 ? folder.incarnation() : applied);
         if (replica != null) {
@@ -158,7 +159,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     @Override
     public void readSnapshot(SnapshotRequest request, StreamObserver<SnapshotChunk> answer) {
         replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
-                .ifPresent(replica -> replica.parts().offers.serve(request, chunk -> {
+                .ifPresent(replica -> replica.offers().serve(request, chunk -> {
                     answer.onNext(chunk);
                     answer.onCompleted();
                 }));
@@ -247,11 +248,8 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                 replica.freshnessAnswers()
                         .answer()
                         .ifPresent(fresh -> answer.addGroups(fresh.toBuilder()
-                                .putAllRetentionFloors(replica.parts()
-                                        .snapshots
-                                        .retention()
-                                        .floors()
-                                        .byName())));
+                                .putAllRetentionFloors(
+                                        replica.snapshots().retention().floors().byName())));
             }
         }
         for (String group : question.getStalledList()) {
@@ -263,7 +261,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         question.getExpiredMap().forEach((group, databases) -> {
             Replica replica = replicas.get(group);
             if (replica != null) {
-                replica.parts().sleeperExpiry.onOverdue(databases.getIdsList());
+                replica.sleeperExpiry().onOverdue(databases.getIdsList());
             }
         });
         return answer.setMonotonicMicros(clock.micros()).build();

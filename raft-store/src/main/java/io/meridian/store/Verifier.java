@@ -85,7 +85,7 @@ public final class Verifier {
 
     /** The digest has only the lengths and hashes of segments. */
     private static CompletableFuture<DigestAnswer> withScrub(Replica replica, DigestAnswer digest) {
-        return replica.parts().scrub.run().handle((result, failed) -> {
+        return replica.segments().scrub().run().handle((result, failed) -> {
             if (failed != null) {
                 return problem(failed.toString());
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Reply;
 import io.meridian.proto.Epoch;
 import io.meridian.store.membership.Members;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +55,7 @@ final class AllDisksLostTest {
             Replica b = cluster.replica("b");
 
             LostDiskTest.awaitLockedOut(cluster.replica("c"));
-            Eventually.eventually(
+            Await.until(
                     "the two have asked to be remembered",
                     () -> a.bootstrapState().remembering().contains("b")
                             && b.bootstrapState().remembering().contains("a"));
@@ -90,7 +91,7 @@ final class AllDisksLostTest {
                 startEmpty(cluster);
 
                 Replica a = cluster.replica("a");
-                Eventually.eventually(
+                Await.until(
                         "the voters have met, and the learner has answered",
                         () -> a.status().degradation().orElse("").contains("have opened"));
 
@@ -128,8 +129,7 @@ final class AllDisksLostTest {
         }
         long index = new TestClient().run(cluster, "SET k v").index();
         cluster.start("far");
-        Eventually.eventually(
-                "it is on the learner's disk", () -> cluster.replica("far").isOnDisk(index));
+        Await.until("it is on the learner's disk", () -> cluster.replica("far").isOnDisk(index));
         cluster.stop("far");
         VOTERS.forEach(cluster::stop);
         cluster.start("far");

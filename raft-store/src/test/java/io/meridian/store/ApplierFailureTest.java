@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,12 +21,14 @@ import io.meridian.engine.value.ValueTypes;
 import io.meridian.store.TestClient.Result;
 import io.meridian.store.raft.Applier;
 import io.meridian.store.raft.StandaloneApplier;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +49,7 @@ final class ApplierFailureTest {
 
             replica.raft().apply(new Task(ByteBuffer.wrap(new byte[] {1, 2, 3, 4, 5, 6, 7}), _ -> {}));
 
-            eventually("it has stopped", () -> replica.status().problem().isPresent() && !replica.isLeader());
+            Await.until("it has stopped", () -> replica.status().problem().isPresent() && !replica.isLeader());
             assertThat(replica.status().problem().orElseThrow()).contains("could not be applied");
             assertThat(replica.isServing()).isFalse();
             assertThat(replica.stoppedError())
@@ -61,7 +62,7 @@ final class ApplierFailureTest {
 
             cluster.stop("a");
             Replica again = cluster.start("a").replica();
-            eventually(
+            Await.until(
                     "it stops at the same entry", () -> again.status().problem().isPresent());
             assertThat(again.isServing()).isFalse();
         }
@@ -69,6 +70,7 @@ final class ApplierFailureTest {
 
     /** The file is intact, so this is a bug. Unless the replica reports it, it appears to be loading forever. */
     @Test
+    @Tag("long")
     void aSnapshotWhoseLoadThrowsStopsTheReplica() throws Exception {
         ValueType faulty = new ValueType(ListValue.TYPE.tag(), "list", _ -> {
             throw new StackOverflowError();
@@ -82,11 +84,14 @@ final class ApplierFailureTest {
             cluster.version(
                     "far",
                     new CommandTable(
-                            AllCommands.TABLE.commands(), FeatureLevels.KNOWN, new ValueTypes(List.of(faulty))));
+                            AllCommands.TABLE.commands(),
+                            FeatureLevels.KNOWN,
+                            new ValueTypes(List.of(faulty)),
+                            AllCommands.PARTS));
 
             Replica far = cluster.start("far").replica();
 
-            eventually("it has stopped", () -> far.status().problem().isPresent());
+            Await.until("it has stopped", () -> far.status().problem().isPresent());
             assertThat(far.status().problem().orElseThrow()).contains("could not be loaded", "StackOverflowError");
             assertThat(far.stoppedError()).isPresent();
         }

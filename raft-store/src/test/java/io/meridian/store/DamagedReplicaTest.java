@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.snapshot.SnapshotInbox;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -75,6 +75,7 @@ final class DamagedReplicaTest {
     }
 
     @Test
+    @Tag("long")
     void aDamagedLearnerIsRefusedAndCopiedAgainOnceItsFilesAreRemoved() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
@@ -92,7 +93,7 @@ final class DamagedReplicaTest {
             deleteAll(group);
             Replica again = cluster.start("far").replica();
 
-            eventually("it serves", again::isServing);
+            Await.until("it serves", again::isServing);
             assertThat(TestClient.read(again, "GET k")).isEqualTo(Reply.Bulk.of("v"));
             client.run(cluster, "SET k w");
             cluster.awaitEqualDigests();
@@ -119,8 +120,8 @@ final class DamagedReplicaTest {
 
             Replica far = cluster.start("far").replica();
 
-            eventually("it has stopped", () -> leader.status().problem().isPresent());
-            eventually("the learner is served by another leader", far::isServing);
+            Await.until("it has stopped", () -> leader.status().problem().isPresent());
+            Await.until("the learner is served by another leader", far::isServing);
             assertThat(far.counters().snapshotsLoaded()).isEqualTo(1);
             assertThat(TestClient.read(far, "GET k")).isEqualTo(Reply.Bulk.of("1"));
             assertThat(client.run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("1"));
@@ -148,7 +149,7 @@ final class DamagedReplicaTest {
             lines.start();
             ((Logger) LoggerFactory.getLogger(SnapshotInbox.class)).addAppender(lines);
             Replica far = cluster.start("far").replica();
-            eventually(
+            Await.until(
                     "it has been sent",
                     () -> lines.list.stream()
                             .anyMatch(line -> line.getFormattedMessage().contains("does not replace")));
@@ -163,7 +164,7 @@ final class DamagedReplicaTest {
 
             client.run(cluster, "SET k good");
             awaitSnapshot(cluster.leader());
-            eventually(
+            Await.until(
                     "it has the leader's next",
                     () -> far.isServing() && TestClient.read(far, "GET k").equals(Reply.Bulk.of("good")));
         }
@@ -178,7 +179,7 @@ final class DamagedReplicaTest {
     }
 
     private static void awaitSnapshot(Replica replica) {
-        eventually("a snapshot is saved", () -> {
+        Await.until("a snapshot is saved", () -> {
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
             replica.snapshot(saved::complete);
             return TestClient.get(saved);

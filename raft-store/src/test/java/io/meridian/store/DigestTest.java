@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.meridian.engine.testing.Batches;
 import io.meridian.store.TestClient.Result;
 import io.meridian.store.state.NoDigestException;
 import io.meridian.store.state.ReplicaDigest;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +49,7 @@ final class DigestTest {
     }
 
     @Test
+    @Tag("long")
     void aClosedReplicaStillHasADigest() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
             cluster.startAll();
@@ -83,7 +84,7 @@ final class DigestTest {
             asking.join();
 
             cluster.awaitEqualDigests();
-            eventually("a snapshot", () -> {
+            Await.until("a snapshot", () -> {
                 CompletableFuture<Boolean> saved = new CompletableFuture<>();
                 leader.snapshot(saved::complete);
                 return TestClient.get(saved);

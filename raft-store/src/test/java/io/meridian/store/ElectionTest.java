@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
-
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import io.meridian.testkit.Await;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,12 +30,12 @@ final class ElectionTest {
                     .max()
                     .orElseThrow();
 
-            eventually(
+            Await.until(
                     "a new leader has committed an entry",
                     () -> cluster.replicas().stream().anyMatch(Replica::isLeader));
             new TestClient().run(cluster, "SET k w");
 
-            eventually(
+            Await.until(
                     "both voters have applied the write",
                     () -> cluster.replicas().stream().allMatch(replica -> replica.appliedIndex() > applied));
         }
@@ -58,7 +57,7 @@ final class ElectionTest {
 
             cluster.crash(leader);
 
-            eventually(
+            Await.until(
                     "both voters have given the leader up",
                     () -> cluster.replicas().stream()
                             .noneMatch(replica -> replica.leader().orElse("").equals(leader)));

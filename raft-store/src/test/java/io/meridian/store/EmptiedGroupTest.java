@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.SnapshotCadence;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +47,7 @@ final class EmptiedGroupTest {
                 Replica filled = node.store().start(FILLED);
                 fill(emptied);
                 if (wasSaved) {
-                    eventually("a snapshot", () -> isSaved(emptied));
+                    Await.until("a snapshot", () -> isSaved(emptied));
                 }
                 run(emptied, "FLUSHALL");
                 long saved = emptied.counters().snapshotsSaved.sum();
@@ -55,7 +55,7 @@ final class EmptiedGroupTest {
 
                 fill(filled);
 
-                eventually(
+                Await.until(
                         "a snapshot of the emptied group",
                         () -> emptied.counters().snapshotsSaved.sum() > saved);
                 assertThat(filled.counters().snapshotsSaved.sum()).isZero();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -13,6 +12,7 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.TestClient.Result;
 import io.meridian.store.memory.MemoryRules;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +87,7 @@ final class EvictionTest {
             for (int i = 0; i < 11; i++) {
                 // The LRU clock has a resolution of one second, so keys that are written in the same second tie.
                 int second = cluster.running("a").store().seconds();
-                eventually("another second", () -> cluster.running("a").store().seconds() > second);
+                Await.until("another second", () -> cluster.running("a").store().seconds() > second);
                 for (int key = 0; key < 500; key++) {
                     var _ = TestClient.read(cluster.leader(), "GET k" + key);
                 }
@@ -135,6 +135,7 @@ final class EvictionTest {
 
     /** More small keys must be evicted than one entry allows. */
     @Test
+    @Tag("long")
     void aLargeValueEvictsManySmallOnes() throws Exception {
         try (StoreCluster cluster = cluster(List.of("a"), List.of("far"), rules(EvictionPolicy.ALLKEYS_RANDOM))) {
             fill(cluster, 0, 20_000, "");
@@ -162,7 +163,7 @@ final class EvictionTest {
                             .store()
                             .memoryRules(rules(EvictionPolicy.ALLKEYS_LFU).withBytesMax(500_000)));
 
-            eventually("keys are evicted", () -> cluster.leader().memoryBytes() <= 500_000);
+            Await.until("keys are evicted", () -> cluster.leader().memoryBytes() <= 500_000);
             assertThat(cluster.leader().memoryBytes()).isGreaterThan(400_000);
             cluster.awaitEqualDigests();
         }
@@ -180,7 +181,7 @@ final class EvictionTest {
                     .store()
                     .memoryRules(rules(EvictionPolicy.ALLKEYS_LRU).withBytesMax(before * 2 / 3));
 
-            eventually("keys are evicted", () -> cluster.leader().memoryBytes() <= before * 2 / 3);
+            Await.until("keys are evicted", () -> cluster.leader().memoryBytes() <= before * 2 / 3);
             assertThat(cluster.leader().memoryBytes()).isGreaterThan(before / 2);
         }
     }
@@ -195,7 +196,7 @@ final class EvictionTest {
             String script = "for i = 1, 20 do redis.call('SET', 's' .. i, string.rep('x', 10000)) end return 1";
 
             for (Args line : List.of(Args.of("COPY", "large", "copy"), Args.of("EVAL", script, "0"))) {
-                eventually(line.textAt(0), () -> {
+                Await.until(line.textAt(0), () -> {
                     // It may have been evicted itself.
                     client.run(cluster, large);
                     return TestClient.untilApplied(cluster::leader, client.batch(List.of(line)))
@@ -204,7 +205,7 @@ final class EvictionTest {
                 });
             }
 
-            eventually("the overdraft is paid back", () -> cluster.leader().memoryBytes() < BYTES_MAX_SHORTLY);
+            Await.until("the overdraft is paid back", () -> cluster.leader().memoryBytes() < BYTES_MAX_SHORTLY);
             assertThat(cluster.leader().memoryBytes()).isGreaterThan(BYTES_MAX / 3);
         }
     }
@@ -214,7 +215,7 @@ final class EvictionTest {
     @Tag("long")
     void scriptsRunToCompletionAndCannotOutrunEviction() throws Exception {
         try (StoreCluster cluster = cluster(List.of("a"), List.of("far"), rules(EvictionPolicy.ALLKEYS_LRU))) {
-            eventually("level 2", () -> cluster.leader().featureLevel() >= FeatureLevels.LEVEL_2);
+            Await.until("level 2", () -> cluster.leader().featureLevel() >= FeatureLevels.LEVEL_2);
             String script = "for i = 1, 30000 do redis.call('SET', ARGV[1] .. i, ARGV[2]) end return 1";
 
             for (int round = 0; round < 6; round++) {
@@ -226,7 +227,7 @@ final class EvictionTest {
                 assertThat(cluster.leader().memoryBytes()).isLessThan(BYTES_MAX + 15_000_000);
             }
 
-            eventually("the overdraft is paid back", () -> cluster.leader().memoryBytes() < BYTES_MAX_SHORTLY);
+            Await.until("the overdraft is paid back", () -> cluster.leader().memoryBytes() < BYTES_MAX_SHORTLY);
             cluster.awaitEqualDigests();
         }
     }

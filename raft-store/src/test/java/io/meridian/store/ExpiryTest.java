@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -9,6 +8,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
+import io.meridian.testkit.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,8 +34,8 @@ final class ExpiryTest {
             }
 
             for (Replica replica : cluster.replicas()) {
-                eventually("it serves", replica::isServing);
-                eventually(
+                Await.until("it serves", replica::isServing);
+                Await.until(
                         "the ended are gone",
                         () -> TestClient.read(replica, "DBSIZE").equals(new Reply.Int(50)));
             }
@@ -57,7 +57,7 @@ final class ExpiryTest {
                     "SET k v PX 1");
             Replica leader = cluster.leader();
 
-            eventually("all have ended", () -> leader.expiredKeys() + leader.expiredFields() >= 6);
+            Await.until("all have ended", () -> leader.expiredKeys() + leader.expiredFields() >= 6);
 
             assertThat(TestClient.read(leader, "DBSIZE")).isEqualTo(Reply.ONE);
             assertThat(leader.expiredKeys()).isEqualTo(1);
@@ -78,10 +78,10 @@ final class ExpiryTest {
             // An entry takes 60 ms to commit, and as long again to be applied elsewhere.
             cluster.delay((from, to) -> from.equals("far") || to.equals("far") ? 0 : 30_000_000);
             long set = new TestClient().run(cluster, "SET k v PX 2000").index();
-            eventually("it is there", () -> follower.isServing() && follower.appliedIndex() >= set);
+            Await.until("it is there", () -> follower.isServing() && follower.appliedIndex() >= set);
 
             List<CompletableFuture<Reply>> reads = new ArrayList<>();
-            eventually("it has ended", () -> {
+            Await.until("it has ended", () -> {
                 reads.add(TestClient.readLinearizable(follower, "GET k"));
                 return TestClient.read(follower, "DBSIZE").equals(Reply.ZERO);
             });
@@ -113,7 +113,7 @@ final class ExpiryTest {
             assertThat(TestClient.untilApplied(cluster::leader, unseen).replies())
                     .containsExactly(Reply.NIL);
             for (Replica replica : cluster.replicas()) {
-                eventually("it serves", () -> replica.isServing() && replica.appliedIndex() >= index);
+                Await.until("it serves", () -> replica.isServing() && replica.appliedIndex() >= index);
                 assertThat(TestClient.read(replica, "GET k")).isEqualTo(Reply.NIL);
             }
             assertThat(client.run(cluster, "GET k").replies()).containsExactly(Reply.NIL);
@@ -128,14 +128,14 @@ final class ExpiryTest {
             TestClient client = new TestClient();
             client.run(cluster, "SET far v PX 100000000", "SET soon v PX 1");
             Replica leader = cluster.leader();
-            eventually(
+            Await.until(
                     "the ended key is gone",
                     () -> TestClient.read(leader, "DBSIZE").equals(new Reply.Int(1)));
 
             long proposals = leader.counters().proposals();
             long ticks = leader.counters().readIndexes();
             // The leader confirms its leadership periodically, which proves that time has passed.
-            eventually("some ticks have passed", () -> leader.counters().readIndexes() >= ticks + 3);
+            Await.until("some ticks have passed", () -> leader.counters().readIndexes() >= ticks + 3);
 
             assertThat(leader.counters().proposals()).isEqualTo(proposals);
         }
@@ -158,7 +158,7 @@ final class ExpiryTest {
                                 .toArray(String[]::new));
             }
             long proposals = leader.counters().proposals();
-            eventually("they are being removed", () -> leader.counters().proposals() >= proposals + 2);
+            Await.until("they are being removed", () -> leader.counters().proposals() >= proposals + 2);
 
             assertTimeoutPreemptively(Duration.ofSeconds(30), () -> cluster.stop("a"));
         }
@@ -183,7 +183,7 @@ final class ExpiryTest {
                             .toArray(String[]::new));
             long proposals = leader.counters().proposals();
 
-            eventually("all are gone", () -> TestClient.read(leader, "DBSIZE").equals(Reply.ZERO));
+            Await.until("all are gone", () -> TestClient.read(leader, "DBSIZE").equals(Reply.ZERO));
 
             long ticks =
                     (System.nanoTime() - started) / 1_000_000 / cluster.tuning().tickMillis();
@@ -203,7 +203,7 @@ final class ExpiryTest {
                 boolean wasThere = set.replies().getLast().equals(Reply.ONE);
                 seen += wasThere ? 1 : 0;
                 Replica leader = cluster.leader();
-                eventually("it has expired by the agreed clock", () -> leader.agreedClockMicros() / 1000 > ends);
+                Await.until("it has expired by the agreed clock", () -> leader.agreedClockMicros() / 1000 > ends);
 
                 assertThat(TestClient.newest(leader, "GET k")).isEqualTo(Reply.NIL);
 
@@ -225,7 +225,7 @@ final class ExpiryTest {
             Replica far = cluster.replica("far");
             for (int i = 0; i < 5; i++) {
                 long set = client.run(cluster, "SET k v PX 500").index();
-                eventually("far shows it", () -> far.isServing() && far.appliedIndex() >= set);
+                Await.until("far shows it", () -> far.isServing() && far.appliedIndex() >= set);
 
                 TestClient.Result.Applied told = client.run(cluster, "GET k");
                 while (!told.replies().equals(List.of(Reply.NIL))) {
@@ -233,7 +233,7 @@ final class ExpiryTest {
                 }
 
                 long floor = told.index();
-                eventually("far has applied what was seen", () -> far.appliedIndex() >= floor);
+                Await.until("far has applied what was seen", () -> far.appliedIndex() >= floor);
                 assertThat(TestClient.read(far, "GET k")).isEqualTo(Reply.NIL);
             }
         }

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
+import io.meridian.proto.Epoch;
 import io.meridian.store.TestClient.Result;
 import io.meridian.store.common.Membership;
+import io.meridian.store.lost.LostFolder;
+import io.meridian.store.membership.Members;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +29,7 @@ final class FailoverTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void acknowledgedWritesAreVisibleRightAfterEachElection() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
@@ -59,11 +64,101 @@ final class FailoverTest {
         }
     }
 
+    /** That node may have sent the same batch to the old leader, whose lost writes will be replayed. */
+    @Test
+    @Tag("long")
+    void aLeaderRefusesWritesFromANodeThatKnowsOnlyAnEarlierEpoch() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("x"))) {
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k old");
+            cluster.awaitEqualDigests();
+            cluster.crash("a");
+            Epoch.Builder epoch = Epoch.newBuilder()
+                    .addAllTerms(cluster.replica("x").members().report(true).getTermsList());
+            cluster.want(List.of("x"), epoch.setNumber(1).setSource("x").build());
+            new TestClient().run(cluster, "SET k new");
+
+            assertThat(TestClient.get(TestClient.submitUnchanged(cluster.leader(), new TestClient().batch("DEL k"))))
+                    .isInstanceOfSatisfying(
+                            TestClient.Result.Failed.class,
+                            failed -> assertThat(failed.outcome()).isEqualTo(CommandBatch.Outcome.NOT_APPLIED));
+            assertThat(TestClient.newest(cluster.leader(), "GET k")).isEqualTo(Reply.Bulk.of("new"));
+        }
+    }
+
+    /** Later entries would survive, and yet be saved as lost writes. */
+    @Test
+    @Tag("long")
+    void aFrozenLogEntersTheEpochAsItWasReported() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("x", "y"))) {
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k reported");
+            cluster.awaitEqualDigests();
+            Replica source = cluster.replica("x");
+            Replica other = cluster.replica("y");
+            source.members().freezeLog(Duration.ofMinutes(10));
+            other.members().freezeLog(Duration.ofMinutes(10));
+            Epoch.Builder epoch =
+                    Epoch.newBuilder().addAllTerms(source.members().report(true).getTermsList());
+
+            new TestClient().run(cluster, "SET k late");
+            long late = cluster.leader().appliedIndex();
+            Await.until("the source hears its leader", () -> source.leaderIndex() >= late);
+            other.members().freezeLog(Duration.ZERO);
+            Await.until("a log that is no longer frozen catches up", () -> other.appliedIndex() >= late);
+            cluster.crash("a");
+            cluster.crash("y");
+            cluster.want(List.of("x"), epoch.setNumber(1).setSource("x").build());
+
+            assertThat(new TestClient().run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("reported"));
+        }
+    }
+
+    /** As after a restart of the source while its log was frozen. */
+    @Test
+    @Tag("long")
+    void aSourceWithMoreThanTheRecordedEntriesWaitsAndNoneOfThemIsSavedAsLost() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("x"))) {
+            cluster.startAll();
+            new TestClient().run(cluster, "INCR n");
+            cluster.awaitEqualDigests();
+            Members source = cluster.replica("x").members();
+            Epoch early = Epoch.newBuilder()
+                    .setNumber(1)
+                    .setSource("x")
+                    .addAllTerms(source.report(true).getTermsList())
+                    .build();
+            new TestClient().run(cluster, "INCR n");
+            cluster.awaitEqualDigests();
+            cluster.crash("a");
+
+            cluster.want(List.of("x"), early);
+            Await.until(
+                    "the source reports its longer log",
+                    () -> source.report(false).getOutgrownEpoch() == 1);
+            assertThat(cluster.start("a").replica().members().hasDiverged()).isFalse();
+            assertThat(cluster.replica("x").isLeader()).isFalse();
+
+            cluster.stop("a");
+            cluster.want(
+                    List.of("x"),
+                    early.toBuilder()
+                            .setNumber(2)
+                            .clearTerms()
+                            .addAllTerms(source.report(true).getTermsList())
+                            .build());
+            cluster.start("a");
+            assertThat(new TestClient().run(cluster, "GET n").replies()).containsExactly(Reply.Bulk.of("2"));
+            cluster.awaitEqualDigests();
+            assertThat(LostFolder.allIn(cluster.directoryOf("a"))).isEmpty();
+        }
+    }
+
     @Test
     void aFollowerAnswersLinearizableReadsThroughItsLeader() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
-            eventually("all know the time", () -> cluster.replicas().stream().allMatch(Replica::isServing));
+            Await.until("all know the time", () -> cluster.replicas().stream().allMatch(Replica::isServing));
             for (int i = 0; i < 50; i++) {
                 client.run(cluster, "SET k " + i);
                 for (String node : cluster.nodes()) {
@@ -125,7 +220,7 @@ final class FailoverTest {
             CompletableFuture<Result> held = TestClient.submit(leader, slow);
             awaited(applying);
             CompletableFuture<Result> behind = TestClient.submit(leader, client.batch("SET k new", "GET k"));
-            eventually(
+            Await.until(
                     "the follower shows it",
                     () -> follower.read(0, 0, TestClient.query("GET k")).equals(Reply.Bulk.of("new")));
 
@@ -231,7 +326,7 @@ final class FailoverTest {
             for (int i = 0; i < 8; i++) {
                 fates.add(client.send(deposed, "SET cut" + i + " off"));
             }
-            eventually(
+            Await.until(
                     "its log has entries that nobody else has",
                     () -> deposed.raft().getLastLogIndex() == shared + fates.size());
 
@@ -241,7 +336,7 @@ final class FailoverTest {
                                 Result.Failed.class,
                                 failed -> assertThat(failed.outcome()).isEqualTo(Outcome.UNKNOWN));
             }
-            eventually("it leads no longer", () -> !deposed.isLeader());
+            Await.until("it leads no longer", () -> !deposed.isLeader());
             new TestClient().run(cluster, "SET kept after");
             Replica next = cluster.leader();
             assertThat(next).isNotSameAs(deposed);
@@ -257,7 +352,7 @@ final class FailoverTest {
     }
 
     private static void assertItFollows(StoreCluster cluster, Replica deposed, int cutOff) {
-        eventually("its log is that of the leader", () -> {
+        Await.until("its log is that of the leader", () -> {
             try {
                 return deposed.raft().getLastLogIndex()
                         == cluster.leader().raft().getLastLogIndex();
@@ -267,7 +362,7 @@ final class FailoverTest {
         });
         cluster.awaitEqualDigests();
         for (Replica replica : cluster.replicas()) {
-            eventually("it serves", replica::isServing);
+            Await.until("it serves", replica::isServing);
             assertThat(TestClient.read(replica, "GET kept")).isEqualTo(Reply.Bulk.of("after"));
             for (int i = 0; i < cutOff; i++) {
                 assertThat(TestClient.read(replica, "GET cut" + i)).isEqualTo(Reply.NIL);
@@ -297,13 +392,12 @@ final class FailoverTest {
                     .findFirst()
                     .orElseThrow();
 
-            assertThat(cluster.replica(first)
-                            .transferLeadership(java.util.Optional.of(other), java.time.Duration.ofSeconds(10)))
+            assertThat(cluster.replica(first).transferLeadership(java.util.Optional.of(other), Duration.ofSeconds(10)))
                     .isTrue();
-            eventually("the other leads", () -> cluster.replica(other).isLeader());
+            Await.until("the other leads", () -> cluster.replica(other).isLeader());
             cluster.stop(other);
 
-            eventually(
+            Await.until(
                     "a third or the first leads",
                     () -> cluster.replicas().stream().anyMatch(Replica::isLeader));
             assertThat(client.run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("v"));

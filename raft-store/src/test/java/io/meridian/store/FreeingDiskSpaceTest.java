@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static io.meridian.store.FullDiskTest.WRITES_MAX;
 import static io.meridian.store.FullDiskTest.awaitTick;
 import static io.meridian.store.FullDiskTest.set;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.SmallDisk;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +55,7 @@ final class FreeingDiskSpaceTest {
 
     /** With this much space the node still accepts writes, but stops following other regions' groups. */
     @Test
+    @Tag("long")
     void removalsFreeSpaceOnADiskThatIsOnlyShort() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 400);
                 StoreCluster cluster = new StoreCluster(disk.folder(), List.of("a"), List.of())) {
@@ -80,13 +81,12 @@ final class FreeingDiskSpaceTest {
 
             client.run(cluster, "FLUSHALL");
 
-            eventually("there is space again", () -> disk.folder().toFile().getUsableSpace() > 128 * SmallDisk.MIB);
+            Await.until("there is space again", () -> disk.folder().toFile().getUsableSpace() > 128 * SmallDisk.MIB);
         }
     }
 
     /** Another snapshot does not fit, and without one JRaft would keep the log that the last snapshot covers. */
     @Test
-    @Tag("long")
     void aFullDiskWithALargeStateCompactsTheLogUpToItsSnapshot() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 400);
                 StoreCluster cluster = new StoreCluster(disk.folder(), List.of("a"), List.of())) {
@@ -123,7 +123,7 @@ final class FreeingDiskSpaceTest {
             TestClient client = new TestClient();
             client.run(cluster, "SET k v");
             Replica learner = cluster.replica("far");
-            eventually(
+            Await.until(
                     "it follows",
                     () -> learner.appliedIndex() >= cluster.leader().appliedIndex());
             learner.raft().shutdown();
@@ -136,7 +136,7 @@ final class FreeingDiskSpaceTest {
 
             disk.fill(50 * SmallDisk.MIB);
 
-            eventually("there is space again", () -> disk.folder().toFile().getUsableSpace() > 100 * SmallDisk.MIB);
+            Await.until("there is space again", () -> disk.folder().toFile().getUsableSpace() > 100 * SmallDisk.MIB);
             client.run(cluster, "SET after cut");
         }
     }
@@ -190,14 +190,14 @@ final class FreeingDiskSpaceTest {
             }
             long last = cluster.leader().appliedIndex();
             Replica far = cluster.replica("far");
-            eventually("it follows", () -> far.appliedIndex() >= last);
+            Await.until("it follows", () -> far.appliedIndex() >= last);
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
             far.snapshot(saved::complete);
             assertThat(TestClient.get(saved)).isTrue();
 
             disk.fill(60 * SmallDisk.MIB);
 
-            eventually("there is space again", () -> disk.folder().toFile().getUsableSpace() > 130 * SmallDisk.MIB);
+            Await.until("there is space again", () -> disk.folder().toFile().getUsableSpace() > 130 * SmallDisk.MIB);
             assertThat(cluster.leader().appliedIndex()).isEqualTo(last);
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -14,6 +13,7 @@ import io.meridian.store.common.Membership;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.files.SmallDisk;
+import io.meridian.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class FullDiskTest {
             assertThat(leader.status().problem()).isEmpty();
             cluster.stop("a");
             Replica again = cluster.start("a").replica();
-            eventually("it leads", again::isLeader);
+            Await.until("it leads", again::isLeader);
             assertThat(TestClient.newest(again, "STRLEN k" + (applied - 1))).isEqualTo(new Reply.Int(SmallDisk.MIB));
         }
     }
@@ -81,7 +81,7 @@ final class FullDiskTest {
             int acknowledged = 100 + write(client, leader, 100, WRITES_MAX);
 
             assertThat(acknowledged).isLessThan(WRITES_MAX);
-            eventually("it has stopped", () -> leader.status().problem().isPresent());
+            Await.until("it has stopped", () -> leader.status().problem().isPresent());
             assertThat(TestClient.get(client.send(leader, "SET late x")))
                     .isInstanceOfSatisfying(
                             Result.Failed.class,
@@ -94,7 +94,7 @@ final class FullDiskTest {
 
             disk.free();
 
-            eventually("it leads", again::isLeader);
+            Await.until("it leads", again::isLeader);
             assertAllThere(again, acknowledged);
             assertThat(TestClient.newest(again, "GET late")).isEqualTo(Reply.NIL);
             assertThat(TestClient.get(client.send(again, "SET after x"))).isInstanceOf(Result.Applied.class);
@@ -125,13 +125,14 @@ final class FullDiskTest {
             cluster.stop("a");
             disk.free();
             Replica again = cluster.start("a").replica();
-            eventually("it serves", again::isServing);
+            Await.until("it serves", again::isServing);
             cluster.awaitEqualDigests();
             assertAllThere(cluster.leader(), acknowledged);
         }
     }
 
     @Test
+    @Tag("long")
     void aLeaderWithoutSpaceTransfersLeadershipUntilItHasSpaceAgain() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("a"), 300);
                 StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
@@ -144,11 +145,11 @@ final class FullDiskTest {
             disk.fill(32 * SmallDisk.MIB);
 
             // The store checks its disk periodically; until then the full voter still leads and writes.
-            eventually("another voter leads", () -> !cluster.leaderName().equals("a"));
+            Await.until("another voter leads", () -> !cluster.leaderName().equals("a"));
             TestClient.untilApplied(cluster::leader, set(client, 0));
             assertThat(cluster.leaderName()).isNotEqualTo("a");
             disk.free();
-            eventually(
+            Await.until(
                     "the preferred voter leads again",
                     () -> cluster.replica("a").isLeader());
         }
@@ -240,7 +241,7 @@ final class FullDiskTest {
             cluster.replica("c").raft().shutdown();
 
             Replica leader = cluster.replica("b");
-            eventually(
+            Await.until(
                     "the leader takes no writes",
                     () -> TestClient.get(client.send(leader, "SET k w"))
                             .equals(new Result.Failed(Outcome.TAKES_NO_WRITES, "no space left on a")));
@@ -257,12 +258,12 @@ final class FullDiskTest {
             startLedBy("b", cluster);
             PeerDisks known = cluster.running("b").store().peerDisks();
             disk.fill(150 * SmallDisk.MIB);
-            eventually("the leader has heard of it", () -> known.refusesWrites("a"));
+            Await.until("the leader has heard of it", () -> known.refusesWrites("a"));
 
             assertThat(cluster.replica("b").transferLeadership(Optional.of("c"), Duration.ofSeconds(30)))
                     .isTrue();
 
-            eventually("it forgets", () -> !known.refusesWrites("a"));
+            Await.until("it forgets", () -> !known.refusesWrites("a"));
         }
     }
 
@@ -275,7 +276,7 @@ final class FullDiskTest {
 
     private static void fillBelowAQuarter(SmallDisk disk, Replica replica) throws Exception {
         disk.fill(56 * SmallDisk.MIB);
-        eventually("it says so", () -> replica.status().degradation().isPresent());
+        Await.until("it says so", () -> replica.status().degradation().isPresent());
     }
 
     /** Otherwise another region's writes would use the space that this region's need. */
@@ -289,15 +290,15 @@ final class FullDiskTest {
             Membership there = new Membership("there/0", List.of("far"), List.of("a"));
             cluster.running("a").store().start(there);
             Replica own = cluster.running("far").store().start(there);
-            eventually("it leads its own group", own::isLeader);
+            Await.until("it leads its own group", own::isLeader);
             TestClient client = new TestClient();
             Replica learner = cluster.replica("far");
             client.run(cluster, "SET k0 v");
-            eventually(
+            Await.until(
                     "it follows",
                     () -> learner.appliedIndex() >= cluster.leader().appliedIndex());
             disk.fill(200 * SmallDisk.MIB);
-            eventually("it says so", () -> learner.status().degradation().isPresent());
+            Await.until("it says so", () -> learner.status().degradation().isPresent());
 
             for (int i = 0; i < 150; i++) {
                 TestClient.untilApplied(cluster::leader, set(client, i, (int) SmallDisk.MIB));
@@ -305,7 +306,7 @@ final class FullDiskTest {
 
             assertThat(learner.status().degradation())
                     .contains("accepts no entries: too little space is left on its disk");
-            eventually("nobody waits for it any more", () -> !learner.isLive());
+            Await.until("nobody waits for it any more", () -> !learner.isLive());
             assertThat(learner.stoppedError())
                     .hasValue(new Reply.Failure("ERR replication has stopped: this node accepts no entries: too little"
                             + " space is left on its disk"));
@@ -335,7 +336,7 @@ final class FullDiskTest {
 
             Replica learner = cluster.start("far").replica();
 
-            eventually(
+            Await.until(
                     "it says so",
                     () -> learner.status()
                             .degradation()
@@ -366,7 +367,7 @@ final class FullDiskTest {
             }
 
             Replica full = cluster.replica("a");
-            eventually(
+            Await.until(
                     "it says why it is behind",
                     () -> full.status().degradation().isPresent());
             assertThat(full.appliedIndex()).isLessThan(cluster.leader().appliedIndex());
@@ -436,7 +437,7 @@ final class FullDiskTest {
 
     static void awaitTick(Replica leader) {
         long ticks = leader.counters().readIndexes();
-        eventually("time passes", () -> leader.counters().readIndexes() > ticks);
+        Await.until("time passes", () -> leader.counters().readIndexes() > ticks);
     }
 
     private static String manyKeys(int from) {

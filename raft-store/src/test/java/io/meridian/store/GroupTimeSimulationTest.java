@@ -3,12 +3,12 @@ package io.meridian.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.testing.Suite;
 import io.meridian.store.time.ClockOffset;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.Timekeeper;
 import io.meridian.store.time.WallClocks;
+import io.meridian.testkit.Suite;
+import io.meridian.time.NodeClock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,6 +78,7 @@ final class GroupTimeSimulationTest {
     /** Group time stays ahead of the agreed wall clock once an entry was dated in the future. */
     @ParameterizedTest
     @ValueSource(longs = {0, 2_000, 3_600_000})
+    @Tag("long")
     void aResumedLeaderThatStillLeadsHasABoundedError(long aheadMillis) {
         long first = Suite.firstSeed();
         for (int i = 0; i < RUNS; i++) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.Task;
@@ -10,6 +9,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.time.GroupClock;
+import io.meridian.testkit.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +60,7 @@ final class GroupTimeTest {
 
     /** As after a restart with a long log. A leader that receives no other clock would eventually trust its own. */
     @Test
+    @Tag("long")
     void aNewLeaderReceivesTheClockOfAReplicaThatIsStillApplying() throws Exception {
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of("far"))) {
@@ -81,7 +82,7 @@ final class GroupTimeTest {
 
                 Store leader = cluster.running("b").store();
                 long since = leader.context().clock().micros();
-                eventually("it is heard", () -> leader.context().wallClocks().of(List.of("far"), since).length == 2);
+                Await.until("it is heard", () -> leader.context().wallClocks().of(List.of("far"), since).length == 2);
             } finally {
                 goOn.complete(null);
             }
@@ -122,8 +123,8 @@ final class GroupTimeTest {
             cluster.startAll();
             client.run(cluster, "SET t v PX 600000");
             cluster.nodes().forEach(node -> cluster.wallError(node, Duration.ZERO));
-            eventually("all serve", () -> cluster.replicas().stream().allMatch(Replica::isServing));
-            eventually(
+            Await.until("all serve", () -> cluster.replicas().stream().allMatch(Replica::isServing));
+            Await.until(
                     "all report its expiry by the correct wall clock",
                     () -> cluster.replicas().stream().allMatch(replica -> {
                         long end = ((Reply.Int) TestClient.read(replica, "PEXPIRETIME t")).value();
@@ -132,7 +133,7 @@ final class GroupTimeTest {
                     }));
 
             Replica first = cluster.leader();
-            eventually("another leads", () -> {
+            Await.until("another leads", () -> {
                 first.transferLeadership(Optional.empty(), Duration.ofSeconds(5));
                 return cluster.leader() != first;
             });
@@ -180,7 +181,7 @@ final class GroupTimeTest {
                 .index();
         Replica leader = cluster.leader();
         // On a busy machine leadership may move at any time.
-        eventually("who is read has the keys", () -> leader.isServing() && leader.appliedIndex() >= index);
+        Await.until("who is read has the keys", () -> leader.isServing() && leader.appliedIndex() >= index);
         assertThat(leader.agreedClockMicros() / 1_000)
                 .isBetween(started - REPORTED_EARLY_MAX, System.currentTimeMillis() + EARLY_MAX);
         long written = System.currentTimeMillis();
@@ -198,7 +199,7 @@ final class GroupTimeTest {
      * first that did not.
      */
     private static void expiresBetween(Replica leader, String key, long earliest, long latest) {
-        eventually(key + " has ended", () -> {
+        Await.until(key + " has ended", () -> {
             long asked = System.currentTimeMillis();
             boolean isShown = TestClient.read(leader, "EXISTS " + key).equals(Reply.ONE);
             assertThat(isShown ? asked : latest).as("%s is shown at", key).isLessThanOrEqualTo(latest);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
@@ -9,6 +8,7 @@ import io.meridian.store.common.Membership;
 import io.meridian.store.common.ReplicaStatus;
 import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.files.SmallDisk;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,10 +44,10 @@ final class HangingDiskTest {
 
             try (SmallDisk.Hanging _ = disk.hang()) {
                 kept = client.send(leader, "PERSIST k");
-                eventually("its end is long past", () -> leader.agreedClockMicros() > longAfterMicros);
+                Await.until("its end is long past", () -> leader.agreedClockMicros() > longAfterMicros);
                 long misses = leader.counters().misses();
                 read = TestClient.readLinearizable(leader, "GET k");
-                eventually(
+                Await.until(
                         "it has looked",
                         () -> read.isDone() || leader.counters().misses() > misses);
             }
@@ -60,6 +60,7 @@ final class HangingDiskTest {
     }
 
     @Test
+    @Tag("long")
     void aStreamOfWritesOutlastsAFollowerWhoseDiskHangs() throws Exception {
         try (SmallDisk disk = SmallDisk.mountOnDevice(directory.resolve("b"), 700);
                 StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
@@ -94,29 +95,29 @@ final class HangingDiskTest {
             Membership elsewhere = new Membership("elsewhere/0", List.of("b"), List.of("a"));
             var _ = cluster.running("b").store().start(elsewhere);
             Replica learner = cluster.running("a").store().start(elsewhere);
-            eventually("the node has a copy of another group", learner::isServing);
+            Await.until("the node has a copy of another group", learner::isServing);
 
             try (SmallDisk.Hanging _ = disk.hang()) {
-                eventually("another voter leads", () -> {
+                Await.until("another voter leads", () -> {
                     client.run(cluster, "INCR n");
                     return !hanging.isLeader();
                 });
                 client.run(cluster, "SET k meanwhile");
 
                 // The rest of the node keeps working: the transfer took longer than this.
-                eventually("the other group's copy is fresh", () -> learner.stalenessMillis() < ELECTION_MILLIS);
+                Await.until("the other group's copy is fresh", () -> learner.stalenessMillis() < ELECTION_MILLIS);
                 CompletableFuture<Boolean> isApplied = new CompletableFuture<>();
                 var _ = hanging.whenApplied(1L << 60, 0, isApplied::complete);
                 assertThat(TestClient.get(isApplied)).isFalse();
                 assertThat(hanging.status().role()).isEqualTo(ReplicaStatus.Role.FOLLOWER);
             }
 
-            eventually("its disk works, and it is not preferred so soon", () -> {
+            Await.until("its disk works, and it is not preferred so soon", () -> {
                 String leader = cluster.replica("b").isLeader() ? "b" : "c";
                 PeerDisks disks = cluster.running(leader).store().peerDisks();
                 return disks.shouldNotLead("a") && !disks.refusesWrites("a");
             });
-            eventually("it can lead again when it is told to", () -> {
+            Await.until("it can lead again when it is told to", () -> {
                 if (!hanging.isLeader()) {
                     var _ = cluster.leader()
                             .transferLeadership(Optional.of("a"), Duration.ofMillis(2L * ELECTION_MILLIS));

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
-
+import io.meridian.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 
 /** Occupies all threads with which a node wakes databases, so that no wake ends until this is closed. */
@@ -34,7 +33,7 @@ final class HeldWakes implements AutoCloseable {
     }
 
     private static void sleep(Replica replica, int database) {
-        eventually("the database sleeps", () -> replica.sleep().sleep(database).isEmpty());
+        Await.until("the database sleeps", () -> replica.sleep().sleep(database).isEmpty());
     }
 
     @Override

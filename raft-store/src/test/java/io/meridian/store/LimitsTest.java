@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -11,6 +10,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.store.TestClient.Result;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ final class LimitsTest {
             Result.Applied set = TestClient.untilApplied(cluster::leader, batch);
 
             for (Replica replica : cluster.replicas()) {
-                eventually(
+                Await.until(
                         "it is applied everywhere", () -> replica.isServing() && replica.appliedIndex() >= set.index());
                 assertThat(TestClient.newest(replica, "STRLEN big")).isEqualTo(new Reply.Int(64 * MIB));
             }
@@ -177,9 +177,9 @@ final class LimitsTest {
             cluster.stop("a");
             cluster.tuning(cluster.tuning().withFreeBytesMin(Long.MAX_VALUE / 2));
             Replica leader = cluster.start("a").replica();
-            eventually("it leads", leader::isLeader);
+            Await.until("it leads", leader::isLeader);
 
-            eventually(
+            Await.until(
                     "writes are refused",
                     () -> TestClient.get(new TestClient().send(leader, "SET k w"))
                             .equals(new Result.Failed(Outcome.TAKES_NO_WRITES, "no space left on the leader's disk")));

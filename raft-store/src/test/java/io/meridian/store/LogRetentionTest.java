@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.family.AllCommands;
@@ -14,6 +13,7 @@ import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.Folders;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,7 +47,7 @@ final class LogRetentionTest {
         client.run(cluster, "SET " + key + " v");
         long index = cluster.leader().appliedIndex();
         for (Replica replica : cluster.replicas()) {
-            eventually("a snapshot is saved", () -> {
+            Await.until("a snapshot is saved", () -> {
                 CompletableFuture<Boolean> saved = new CompletableFuture<>();
                 if (replica.appliedIndex() < index) {
                     return false;
@@ -61,15 +62,14 @@ final class LogRetentionTest {
         return ReplicaFolder.snapshotsIn(cluster.groupDirectoryOf(node).resolve("retained"));
     }
 
-    /** Stops the other region once it has everything, and returns the epoch that a failover to it would start. */
+    /** Stops the other region once it has everything, and returns the epoch of a finished failover to it. */
     private Epoch loseOtherRegion(StoreCluster cluster, List<String> voters) {
         writeAndSave(cluster, "first");
         writeAndSave(cluster, "second");
-        voters.forEach(node -> eventually(
+        voters.forEach(node -> Await.until(
                 "nothing is retained", () -> retainedOn(cluster, node).isEmpty()));
         Epoch epoch = Epoch.newBuilder()
                 .setNumber(1)
-                .setSource("far")
                 .addAllTerms(cluster.replica("far").members().report(true).getTermsList())
                 .addEarlier(EpochEnd.newBuilder()
                         .setIndex(cluster.replica("far").raft().getLastLogIndex()))
@@ -95,6 +95,7 @@ final class LogRetentionTest {
     }
 
     @Test
+    @Tag("long")
     void everyVoterHasAllLostWritesAndTheirOutcomesAfterElectionsRestartsAndASnapshotInstall() throws Exception {
         try (StoreCluster cluster = twoRegions(VOTERS)) {
             cluster.startAll();
@@ -116,7 +117,7 @@ final class LogRetentionTest {
             cluster.lead("c");
             writeAndSave(cluster, "k5");
             writeAndSave(cluster, "k6");
-            eventually(
+            Await.until(
                     "two snapshots are retained", () -> retainedOn(cluster, "c").size() == 2);
             VOTERS.forEach(cluster::stop);
 
@@ -142,8 +143,8 @@ final class LogRetentionTest {
 
             cluster.start("far");
 
-            eventually("nothing is retained", () -> retainedOn(cluster, "a").isEmpty());
-            eventually(
+            Await.until("nothing is retained", () -> retainedOn(cluster, "a").isEmpty());
+            Await.until(
                     "the log is compacted",
                     () -> cluster.leader().source().entry(lastShared + 1).isEmpty());
             cluster.awaitEqualDigests();
@@ -161,7 +162,7 @@ final class LogRetentionTest {
                 writeAndSave(cluster, "k" + i);
             }
             long firstLost = epoch.getTerms(0).getIndex() + 1;
-            eventually(
+            Await.until(
                     "the log is compacted",
                     () -> cluster.leader().source().entry(firstLost).isEmpty());
             cluster.stop("a");
@@ -197,6 +198,7 @@ final class LogRetentionTest {
     }
 
     @Test
+    @Tag("long")
     void anElectionDuringAnOutageOfTheBackupTargetLeavesNoGap() throws Exception {
         GroupFiles files = new GroupFiles(
                 new FolderTarget(Files.createDirectories(directory.resolve("target"))), "shop", StoreCluster.GROUP);
@@ -219,7 +221,7 @@ final class LogRetentionTest {
 
             assertThat(backups.gaps()).isZero();
             for (String node : VOTERS) {
-                eventually(
+                Await.until(
                         "nothing is retained",
                         () -> !cluster.isRunning(node)
                                 || retainedOn(cluster, node).isEmpty());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -11,6 +10,7 @@ import io.meridian.store.common.StoreTuning;
 import io.meridian.store.files.VoterMismatchException;
 import io.meridian.store.membership.Replacement.State;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,6 +38,7 @@ public final class LostDiskTest {
 
     /** The voter that remembers it locks it out, so the two cannot elect a leader. */
     @Test
+    @Tag("long")
     void aVoterThatLostItsDiskDoesNotBootstrapAgainWithAnother() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
             cluster.start("a");
@@ -64,7 +65,7 @@ public final class LostDiskTest {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
             Replica first = cluster.start("a").replica();
             Replica second = cluster.start("b").replica();
-            eventually(
+            Await.until(
                     "they have met",
                     () -> first.bootstrapState().met().contains("b")
                             && second.bootstrapState().met().contains("a"));
@@ -103,12 +104,12 @@ public final class LostDiskTest {
             awaitLockedOut(empty);
 
             Store asked = cluster.running("far").store();
-            eventually("it is begun", () -> stateOf(asked, lost) == State.UNDER_WAY);
+            Await.until("it is begun", () -> stateOf(asked, lost) == State.UNDER_WAY);
             String before = cluster.leaderName();
             cluster.crash(before);
             // Of three voters two are left, and both are needed.
             cluster.start(before);
-            eventually("it votes", () -> stateOf(asked, lost) == State.DONE && empty.isServing());
+            Await.until("it votes", () -> stateOf(asked, lost) == State.DONE && empty.isServing());
             // It now counts as a voter: it and one other continue alone.
             String third = cluster.nodes().stream()
                     .filter(node -> !node.equals(lost) && !node.equals("far") && !node.equals(cluster.leaderName()))
@@ -137,7 +138,7 @@ public final class LostDiskTest {
                 deleteAll(cluster.directoryOf(lost));
                 StoreCluster.Running empty = cluster.start(lost);
                 awaitLockedOut(empty.replica());
-                eventually(
+                Await.until(
                         "it is replaced",
                         () -> stateOf(empty.store(), lost) == State.DONE
                                 && empty.replica().isServing());
@@ -167,10 +168,10 @@ public final class LostDiskTest {
             deleteAll(cluster.directoryOf("c"));
             Files.move(kept, cluster.directoryOf("c"));
             Replica back = cluster.start("c").replica();
-            eventually("it serves", back::isServing);
+            Await.until("it serves", back::isServing);
 
             Store store = cluster.running("a").store();
-            eventually("nothing is to be done", () -> stateOf(store, "c") == State.DONE);
+            Await.until("nothing is to be done", () -> stateOf(store, "c") == State.DONE);
 
             assertThat(cluster.leader().raft().listPeers()).contains(PeerTransport.peerId("c"));
         }
@@ -190,7 +191,7 @@ public final class LostDiskTest {
                     cluster.stop(lost);
                     deleteAll(cluster.directoryOf(lost));
                     awaitLockedOut(cluster.start(lost).replica());
-                    eventually(
+                    Await.until(
                             "it is replaced",
                             () -> stateOf(cluster.running(leader).store(), lost) == State.DONE);
                 }
@@ -198,7 +199,7 @@ public final class LostDiskTest {
             Replica leads = cluster.replica(leader);
             assertThat(leads.isLeader()).isTrue();
 
-            eventually("a read needs none of JRaft's rounds", () -> {
+            Await.until("a read needs none of JRaft's rounds", () -> {
                 long before = leads.counters().fullReadIndexes();
                 assertThat(TestClient.newest(leads, "GET k")).isEqualTo(Reply.NIL);
                 return leads.counters().fullReadIndexes() == before;
@@ -218,16 +219,17 @@ public final class LostDiskTest {
             Files.move(cluster.directoryOf("c"), kept);
             awaitLockedOut(cluster.start("c").replica());
             Store store = cluster.running("a").store();
-            eventually("it is replaced", () -> stateOf(store, "c") == State.DONE);
+            Await.until("it is replaced", () -> stateOf(store, "c") == State.DONE);
             cluster.stop("c");
             deleteAll(cluster.directoryOf("c"));
             Files.move(kept, cluster.directoryOf("c"));
 
             Replica old = cluster.start("c").replica();
 
-            eventually("it stops", () -> old.status().problem().orElse("").contains("was replaced"));
+            Await.until("it stops", () -> old.status().problem().orElse("").contains("was replaced"));
             // It may learn this before or while Raft starts.
-            eventually("Raft too", () -> !((NodeImpl) old.raft()).getNodeState().isActive());
+            Await.until(
+                    "Raft too", () -> !((NodeImpl) old.raft()).getNodeState().isActive());
             assertThat(new TestClient().run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("v"));
         }
     }
@@ -245,10 +247,10 @@ public final class LostDiskTest {
             deleteAll(cluster.directoryOf("c"));
             awaitLockedOut(cluster.start("c").replica());
             Store store = cluster.running("a").store();
-            eventually("it is replaced", () -> stateOf(store, "c") == State.DONE);
+            Await.until("it is replaced", () -> stateOf(store, "c") == State.DONE);
             for (String node : cluster.nodes()) {
                 Path file = cluster.groupDirectoryOf(node).resolve("replica");
-                eventually("it will know the voters", () -> read(file).contains("voters=a, b, c\n"));
+                Await.until("it will know the voters", () -> read(file).contains("voters=a, b, c\n"));
             }
         }
 
@@ -292,12 +294,13 @@ public final class LostDiskTest {
 
     /** Other regions hold the only remaining copies, which must not continue with a different history. */
     @Test
+    @Tag("long")
     void aSoleVoterThatLostItsDiskDoesNotBootstrapWhileOthersHaveCopies() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("far"))) {
             cluster.startAll();
             long index = new TestClient().run(cluster, "SET k v").index();
             Replica copy = cluster.replica("far");
-            eventually("it has a copy", () -> copy.isServing() && copy.appliedIndex() >= index);
+            Await.until("it has a copy", () -> copy.isServing() && copy.appliedIndex() >= index);
             cluster.stop("a");
             deleteAll(cluster.directoryOf("a"));
 
@@ -315,12 +318,13 @@ public final class LostDiskTest {
 
     /** No remaining voter knows the old history, and the new log soon has as many entries as the old one. */
     @Test
+    @Tag("long")
     void aLearnerDoesNotMixTwoHistories() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of("far"))) {
             cluster.startAll();
             long index = new TestClient().run(cluster, "SET k v").index();
             Replica far = cluster.replica("far");
-            eventually("it has a copy", () -> far.appliedIndex() >= index);
+            Await.until("it has a copy", () -> far.appliedIndex() >= index);
             bootstrapAgain(cluster);
 
             // While they stopped, all but the last may have become leader, which adds an entry each time.
@@ -396,7 +400,7 @@ public final class LostDiskTest {
             var _ = TestClient.submit(cluster.replica(old), new TestClient().batch("SET late v"));
             List<String> others =
                     VOTERS.stream().filter(voter -> !voter.equals(old)).toList();
-            eventually(
+            Await.until(
                     "another one leads",
                     () -> others.stream()
                             .anyMatch(voter -> cluster.replica(voter).isLeader()));
@@ -421,7 +425,7 @@ public final class LostDiskTest {
             // Twice, because the log is kept back to the previous snapshot.
             for (int i = 0; i < 2; i++) {
                 long index = new TestClient().run(cluster, "SET k old").index();
-                eventually("it has a copy", () -> far.appliedIndex() >= index);
+                Await.until("it has a copy", () -> far.appliedIndex() >= index);
                 SnapshotTest.awaitSnapshot(far);
             }
             long had = far.appliedIndex();
@@ -469,7 +473,7 @@ public final class LostDiskTest {
             cluster.start("a");
             long index = new TestClient().run(cluster, "SET k later").index();
             Replica far = cluster.replica("far");
-            eventually("it has what came later", () -> far.appliedIndex() >= index);
+            Await.until("it has what came later", () -> far.appliedIndex() >= index);
             cluster.stop("a");
             deleteAll(cluster.directoryOf("a"));
             Files.move(copy, cluster.directoryOf("a"));
@@ -490,15 +494,15 @@ public final class LostDiskTest {
     }
 
     private static void awaitEndOf(Replica far) {
-        eventually("it stops", () -> far.status().problem().orElse("").contains("has bootstrapped again"));
+        Await.until("it stops", () -> far.status().problem().orElse("").contains("has bootstrapped again"));
     }
 
     static void startWithCopy(StoreCluster cluster) throws Exception {
         cluster.startAll();
         long index = new TestClient().run(cluster, "SET k v").index();
         Replica far = cluster.replica("far");
-        eventually("it has a copy", () -> far.appliedIndex() >= index);
-        eventually(
+        Await.until("it has a copy", () -> far.appliedIndex() >= index);
+        Await.until(
                 "it will know so",
                 () -> Files.exists(cluster.groupDirectoryOf("far").resolve("floor")));
     }
@@ -530,7 +534,7 @@ public final class LostDiskTest {
     }
 
     public static void awaitLockedOut(Replica replica) {
-        eventually(
+        Await.until(
                 "it is known to have lost its disk",
                 () -> replica.status().degradation().orElse("").contains("has lost its disk"));
     }

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
 import io.meridian.store.common.Membership;
 import io.meridian.store.memory.MemoryPauses;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** While node b is down, group x is emptied and group y is filled; b returns while x is unreachable. */
 final class MemoryPauseTest {
@@ -40,7 +43,7 @@ final class MemoryPauseTest {
     }
 
     private static void save(Replica replica) {
-        eventually("a snapshot is saved", () -> {
+        Await.until("a snapshot is saved", () -> {
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
             replica.snapshot(saved::complete);
             return saved.join();
@@ -48,13 +51,14 @@ final class MemoryPauseTest {
     }
 
     private static void awaitKeys(Replica replica, int keys) {
-        eventually(
+        Await.until(
                 replica.group() + " serves " + keys + " keys",
                 () -> TestClient.read(replica, "DBSIZE").equals(Reply.Int.of(keys)));
     }
 
     @ParameterizedTest(name = "y sends a snapshot: {0}")
-    @ValueSource(booleans = {false, true})
+    @MethodSource("logCuts")
+    @Tag("scaled")
     void aLearnerThatDoesNotFitIsPausedUntilThereIsMemory(boolean isLogCut) throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("x", "y"), List.of("b"))) {
             cluster.tuning(cluster.tuning().withMemoryBytesMax(HEAP_BYTES * 60 / 100));
@@ -87,11 +91,15 @@ final class MemoryPauseTest {
                         Replica resumed = b.store().replica(Y.group()).orElseThrow();
                         awaitKeys(resumed, KEYS);
                         assertThat(resumed.degradation()).isEmpty();
-                        eventually("equal digests", () -> resumed.digest().equals(leader.digest()));
+                        Await.until("equal digests", () -> resumed.digest().equals(leader.digest()));
                     }
                 }
             }
         }
+    }
+
+    static Stream<Boolean> logCuts() {
+        return Stream.of(true, false).limit(Suite.scaled(1, 2));
     }
 
     private static void startWithoutRoom(Store store) throws Exception {
@@ -100,7 +108,7 @@ final class MemoryPauseTest {
         Replica stale = store.start(X);
         Replica filled = store.start(Y);
 
-        eventually(
+        Await.until(
                 "the filled group is paused, and holds nothing",
                 () -> filled.degradation().equals(Optional.of(MemoryPauses.PAUSED)) && filled.memoryBytes() == 0);
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.meridian.store.common.Membership;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +41,7 @@ final class NodeAgreedClockTest {
             cluster.startAll();
             StoreCluster.Running far = cluster.running("far");
             far.store().start(SILENT);
-            eventually("it serves", far.replica()::isServing);
+            Await.until("it serves", far.replica()::isServing);
             assertAhead(far.store(), Duration.ZERO);
 
             far.replica().close();

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
-
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoteFile;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +51,7 @@ final class OlderCopyTest {
                     index = client.run(cluster, "SET k lost").index();
                 }
                 long last = index;
-                eventually("it has what came later", () -> far.appliedIndex() >= last);
+                Await.until("it has what came later", () -> far.appliedIndex() >= last);
                 SnapshotTest.awaitSnapshot(far);
             }
             cluster.stop("far");
@@ -73,7 +72,7 @@ final class OlderCopyTest {
 
             Replica again = cluster.start("far").replica();
 
-            eventually("it stops", () -> again.status().problem().orElse("").contains("has bootstrapped again"));
+            Await.until("it stops", () -> again.status().problem().orElse("").contains("has bootstrapped again"));
         }
     }
 

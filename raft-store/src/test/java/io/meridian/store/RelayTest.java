@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.proto.Epoch;
 import io.meridian.store.peer.LinkDelay;
 import io.meridian.store.transport.PeerRegions;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -20,6 +20,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,7 +57,7 @@ final class RelayTest {
     @Test
     void entriesCrossRegionsOnceOrThreeTimesWithRelayingOff() {
         // Base64 shrinks to three quarters.
-        eventually("one copy crosses", () -> copiesSent() < 0.9);
+        Await.until("one copy crosses", () -> copiesSent() < 0.9);
 
         cluster.regions(REGIONS, false);
 
@@ -65,6 +66,7 @@ final class RelayTest {
     }
 
     @Test
+    @Tag("long")
     void theOthersContinueWhenTheRelayDiesAndItGetsACompressedSnapshot() throws Exception {
         String relay = relay();
 
@@ -78,13 +80,14 @@ final class RelayTest {
         long uncompressed = far.uncompressedBytes();
         cluster.start(relay);
         cluster.awaitEqualDigests();
-        eventually("the snapshot is counted", () -> far.uncompressedBytes() - uncompressed > 2_000_000);
+        Await.until("the snapshot is counted", () -> far.uncompressedBytes() - uncompressed > 2_000_000);
         assertThat(far.sentBytes() - sent).isLessThan(500_000);
         writeUntil("it is fed by the new relay", () -> far.relayedNodes() == 2);
         cluster.awaitEqualDigests();
     }
 
     @Test
+    @Tag("long")
     void theOthersContinueWhileTheRelayIsPaused() {
         String relay = relay();
 
@@ -96,6 +99,7 @@ final class RelayTest {
     }
 
     @Test
+    @Tag("long")
     void allContinueWhileTheLearnersArePartitionedFromEachOther() {
         hold((from, to) -> FAR.contains(from) && FAR.contains(to));
 
@@ -106,6 +110,7 @@ final class RelayTest {
     }
 
     @Test
+    @Tag("long")
     void aRelayThatBecomesAVoterNeitherRelaysNorWaitsForOne() {
         String voter = relay();
 
@@ -113,12 +118,12 @@ final class RelayTest {
 
         // The new relay has one learner left to feed.
         writeUntil("only a learner is fed through a relay", () -> far.relayedNodes() == 1);
-        eventually("the voter passes nothing on", () -> !relay().equals(voter));
+        Await.until("the voter passes nothing on", () -> !relay().equals(voter));
         hold((from, to) -> FAR.contains(to) && !to.equals(voter));
         writeUntil("the relay is given up", () -> far.relayedNodes() == 0);
         client.run(cluster, "INCR writes");
         long written = cluster.replica("a").status().appliedIndex();
-        eventually("the voter has all", () -> cluster.replica(voter).status().appliedIndex() >= written);
+        Await.until("the voter has all", () -> cluster.replica(voter).status().appliedIndex() >= written);
     }
 
     /** Delays these links for longer than the test waits; they stay open. */
@@ -128,7 +133,7 @@ final class RelayTest {
     }
 
     private void writeUntil(String what, BooleanSupplier condition) {
-        eventually(what, () -> {
+        Await.until(what, () -> {
             client.run(cluster, "INCR writes");
             return condition.getAsBoolean();
         });
@@ -140,7 +145,7 @@ final class RelayTest {
         List<String> others = new ArrayList<>(FAR);
         others.remove(absent);
         for (String learner : others) {
-            eventually(
+            Await.until(
                     learner + " has all",
                     () -> cluster.replica(learner)
                             .digest()

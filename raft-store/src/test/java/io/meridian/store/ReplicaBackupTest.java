@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.FeatureLevels;
@@ -17,6 +16,7 @@ import io.meridian.store.backup.ProgressListener;
 import io.meridian.store.backup.RecoveredSleepers.Scratch;
 import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.RestorePoint;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,13 +103,13 @@ final class ReplicaBackupTest {
                     // By the time that the learner deletes the second file, the leader would have deleted the first.
                     for (Segment segment : deleted) {
                         cluster.run(new DeleteRecords(TopicCluster.TOPIC, 0, segment.endOffset()));
-                        eventually("the learner deletes the file", () -> !Files.exists(cluster.file("b", segment)));
+                        Await.until("the learner deletes the file", () -> !Files.exists(cluster.file("b", segment)));
                     }
                 }
             });
 
             assertRestores(backup, expected);
-            eventually("the leader deletes the file", () -> !Files.exists(cluster.file("a", deleted.getFirst())));
+            Await.until("the leader deletes the file", () -> !Files.exists(cluster.file("a", deleted.getFirst())));
         }
     }
 
@@ -126,7 +126,7 @@ final class ReplicaBackupTest {
     @Test
     void aBackupLeavesOutOnlyTheBatchesThatNoNodeHas() throws Exception {
         try (TopicCluster cluster = withThreeSegments()) {
-            eventually("the level is raised", () -> cluster.nodes.leader().featureLevel() >= FeatureLevels.LEVEL_4);
+            Await.until("the level is raised", () -> cluster.nodes.leader().featureLevel() >= FeatureLevels.LEVEL_4);
             Map<Path, byte[]> expected = contents(cluster);
             Path losesFirst = cluster.file("a", cluster.segments().get(0)).getFileName();
             Path losesLast = cluster.file("a", cluster.segments().get(1)).getFileName();

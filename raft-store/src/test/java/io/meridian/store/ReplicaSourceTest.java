@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.family.AllCommands;
@@ -17,6 +16,7 @@ import io.meridian.store.backup.RestorePoint;
 import io.meridian.store.backup.Target;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.state.ReplicaDigest;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,7 +80,7 @@ final class ReplicaSourceTest {
                     cluster.leader().source(), task -> Thread.ofPlatform().start(task));
             try {
                 leaderWork.tick(System.nanoTime());
-                eventually("the first backup is being sent", target.isAsked()::get);
+                Await.until("the first backup is being sent", target.isAsked()::get);
                 new TestClient().run(cluster, "SET k second");
                 cluster.compactLog();
             } finally {
@@ -87,7 +88,7 @@ final class ReplicaSourceTest {
             }
 
             long cutMillis = cluster.leader().source().agreedClockMillis();
-            eventually("the archive counts again", () -> {
+            Await.until("the archive counts again", () -> {
                 leaderWork.tick(System.nanoTime());
                 return backups.archivedMillis() > cutMillis;
             });
@@ -108,6 +109,7 @@ final class ReplicaSourceTest {
 
     /** Snapshots are also due by time, and would compact a log that is far shorter than the disk allows. */
     @Test
+    @Tag("long")
     void everyReplicaKeepsTheLogForAnUnavailableTarget() throws Exception {
         Path saved = Files.createDirectory(folder.resolve("saved"));
         GroupFiles files = new GroupFiles(new FolderTarget(saved), "shop", "us/0");
@@ -124,12 +126,12 @@ final class ReplicaSourceTest {
             Replica leader = cluster.leader();
             Replica follower = cluster.replica(cluster.leaderName().equals("a") ? "b" : "a");
             GroupBackups.LeaderWork leaderWork = backups.lead(leader.source(), Runnable::run);
-            eventually("there is a backup", () -> {
+            Await.until("there is a backup", () -> {
                 leaderWork.tick(System.nanoTime());
                 return backups.archivedMillis() > 0;
             });
             Files.move(saved, folder.resolve("away"));
-            eventually("the archive fails", () -> {
+            Await.until("the archive fails", () -> {
                 client.run(cluster, "INCR n");
                 leaderWork.tick(System.nanoTime());
                 return !backups.errors(System.nanoTime()).isEmpty();
@@ -139,7 +141,7 @@ final class ReplicaSourceTest {
 
             for (Replica replica : List.of(leader, follower)) {
                 long snapshots = replica.counters().snapshotsSaved();
-                eventually("it saves three more snapshots", () -> {
+                Await.until("it saves three more snapshots", () -> {
                     client.run(cluster, "INCR n");
                     return replica.counters().snapshotsSaved() >= snapshots + 3;
                 });
@@ -147,7 +149,7 @@ final class ReplicaSourceTest {
             }
 
             Files.move(folder.resolve("away"), saved);
-            eventually("both compact their logs", () -> {
+            Await.until("both compact their logs", () -> {
                 client.run(cluster, "INCR n");
                 leaderWork.tick(System.nanoTime());
                 return leader.source().entry(read + 1).isEmpty()

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.store.TestClient.Result;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +30,8 @@ final class ReplicaTest {
             assertThat(set.replies()).containsExactly(Reply.OK);
             assertThat(set.index()).isPositive();
             for (Replica replica : cluster.replicas()) {
-                eventually("it is applied everywhere", () -> replica.appliedIndex() >= set.index());
-                eventually("it serves", replica::isServing);
+                Await.until("it is applied everywhere", () -> replica.appliedIndex() >= set.index());
+                Await.until("it serves", replica::isServing);
                 assertThat(TestClient.read(replica, "GET k")).isEqualTo(Reply.Bulk.of("v"));
                 assertThat(replica.incarnation())
                         .isEqualTo(cluster.leader().incarnation())
@@ -86,7 +86,7 @@ final class ReplicaTest {
             Result.Applied set = client.run(cluster, "SET k v");
             cluster.stop(cluster.leaderName());
             Replica leader = cluster.leader();
-            eventually("its first entry counts", () -> leader.visibleIndex() > set.index());
+            Await.until("its first entry counts", () -> leader.visibleIndex() > set.index());
             long seen = leader.visibleIndex();
 
             Result.Applied read = client.run(cluster, "GET k");

@@ -20,7 +20,7 @@ import io.meridian.store.legacy.StoreMigration;
 import io.meridian.store.log.SegmentLog;
 import io.meridian.store.logstorage.StorageCallbacks;
 import io.meridian.store.logstorage.TailLogStorage;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

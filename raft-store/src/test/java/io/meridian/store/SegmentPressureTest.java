@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -17,6 +16,7 @@ import io.meridian.store.common.Membership;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.SmallDisk;
 import io.meridian.store.raft.EntryGuard;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ final class SegmentPressureTest {
     }
 
     private static void awaitStall(Store store) {
-        eventually("the replica waits", () -> store.context().disk().isFull());
+        Await.until("the replica waits", () -> store.context().disk().isFull());
     }
 
     /** Makes a new change feed write this many MiB, with commands that take almost no log. */
@@ -86,7 +86,7 @@ final class SegmentPressureTest {
 
             writeFeed(cluster, "changes", 33);
 
-            eventually("a snapshot is saved", () -> leader.counters().snapshotsSaved() > 0);
+            Await.until("a snapshot is saved", () -> leader.counters().snapshotsSaved() > 0);
         }
     }
 
@@ -110,7 +110,7 @@ final class SegmentPressureTest {
             Replica leader = cluster.nodes.leader();
 
             disk.fill(28 * SmallDisk.MIB);
-            eventually("the keys have expired", () -> leader.expiredKeys() == expire.length);
+            Await.until("the keys have expired", () -> leader.expiredKeys() == expire.length);
 
             assertThat(client.run(cluster.nodes, "DEL other").replies()).containsExactly(Reply.ZERO);
             assertThat(cluster.segments()).isEmpty();
@@ -129,14 +129,14 @@ final class SegmentPressureTest {
             writeFeed(cluster, "first", 250);
             cluster.run(new DeleteTopic(Topic.Ref.of("first")));
             cluster.run(new Maintain());
-            eventually(
+            Await.until(
                     "the files are deleted", () -> cluster.folder("a").names().isEmpty());
             writeFeed(cluster, "second", 250);
 
             cluster.nodes.crash("a");
             cluster.nodes.start("a");
 
-            eventually("the log is replayed", () -> {
+            Await.until("the log is replayed", () -> {
                 assertThat(cluster.store("a").segments().stallReason()).isEmpty();
                 return cluster.nodes.replica("a").isServing();
             });
@@ -185,7 +185,7 @@ final class SegmentPressureTest {
             cluster.awaitCaughtUp();
 
             Store store = cluster.store("c");
-            eventually(
+            Await.until(
                     "the repair waits",
                     () -> store.repair().status(StoreCluster.GROUP).problem().contains("space"));
             assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(32 * SmallDisk.MIB);
@@ -219,7 +219,7 @@ final class SegmentPressureTest {
             fillLearner(cluster, disk, () -> {
                 cluster.run(new DeleteTopic(Topic.Ref.of("old")));
                 cluster.run(new Maintain());
-                eventually(
+                Await.until(
                         "the voter has deleted the file",
                         () -> cluster.folder("a").names().size() == 1);
                 return null;
@@ -240,13 +240,13 @@ final class SegmentPressureTest {
             fillLearner(cluster, disk, () -> {
                 cluster.run(new DeleteTopic(Topic.Ref.of("small")));
                 cluster.run(new Maintain());
-                eventually(
+                Await.until(
                         "the voter has deleted the file",
                         () -> cluster.folder("a").names().size() == 2);
                 return null;
             });
 
-            eventually(
+            Await.until(
                     "a file is shed", () -> !cluster.folder("c").lastMissing().isEmpty());
 
             assertThat(cluster.folder("c").names())
@@ -259,15 +259,15 @@ final class SegmentPressureTest {
         try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("c"))) {
             Replica learner = cluster.nodes.replica("c");
             Path blocker = block(cluster, "c");
-            eventually("it lacks nothing", () -> learner.hasRecords(0));
+            Await.until("it lacks nothing", () -> learner.hasRecords(0));
 
             writeFeed(cluster, "changes", 1);
             cluster.awaitCaughtUp();
 
             assertThat(learner.hasRecords(0)).isFalse();
-            eventually("other databases are not affected", () -> learner.hasRecords(1));
+            Await.until("other databases are not affected", () -> learner.hasRecords(1));
             Files.delete(blocker);
-            eventually("it has fetched the records", () -> learner.hasRecords(0));
+            Await.until("it has fetched the records", () -> learner.hasRecords(0));
         }
     }
 
@@ -276,19 +276,19 @@ final class SegmentPressureTest {
         try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("c"))) {
             Replica learner = cluster.nodes.replica("c");
             Path blocker = block(cluster, "c");
-            eventually("it lacks nothing", () -> learner.hasRecords(0));
+            Await.until("it lacks nothing", () -> learner.hasRecords(0));
             cluster.nodes.cut("c");
             cluster.produce("v", 0, 5);
             long index = cluster.nodes.leader().appliedIndex();
             cluster.nodes.compactLog();
 
             cluster.nodes.heal("c");
-            eventually("it has caught up", () -> learner.appliedIndex() >= index);
+            Await.until("it has caught up", () -> learner.appliedIndex() >= index);
 
             assertThat(learner.hasRecords(0)).isFalse();
             assertThat(learner.counters().snapshotsLoaded()).isPositive();
             Files.delete(blocker);
-            eventually("it has fetched the records", () -> learner.hasRecords(0));
+            Await.until("it has fetched the records", () -> learner.hasRecords(0));
         }
     }
 
@@ -298,14 +298,15 @@ final class SegmentPressureTest {
                 TopicCluster cluster = withRareSnapshots(List.of("a", "b", "c"), List.of())) {
             outgrow(cluster, "b");
 
-            eventually(
+            Await.until(
                     "the replica waits for space",
                     () -> cluster.store("c").segments().stallReason().orElse("").contains("space"));
             assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(SmallDisk.MIB);
             long index = cluster.nodes.replica("c").appliedIndex();
 
             cluster.nodes.start("b");
-            eventually("the replica continues", () -> cluster.nodes.replica("c").appliedIndex() > index);
+            Await.until(
+                    "the replica continues", () -> cluster.nodes.replica("c").appliedIndex() > index);
         }
     }
 
@@ -322,7 +323,7 @@ final class SegmentPressureTest {
             assertThat(store.segments().stallReason().orElseThrow()).contains(StoreCluster.GROUP, "cannot be written");
 
             Files.delete(obstacle);
-            eventually("the stall ends", () -> store.segments().stallReason().isEmpty());
+            Await.until("the stall ends", () -> store.segments().stallReason().isEmpty());
         }
     }
 
@@ -344,11 +345,11 @@ final class SegmentPressureTest {
             for (int i = 0; i < 480; i++) {
                 produceLarge(cluster);
             }
-            eventually("entries are refused", () -> voter.degradation().equals(Optional.of(EntryGuard.LACKS_SPACE)));
+            Await.until("entries are refused", () -> voter.degradation().equals(Optional.of(EntryGuard.LACKS_SPACE)));
             assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(50 * SmallDisk.MIB);
 
             Files.delete(obstacle);
-            eventually("the accepted entries are applied", () -> voter.appliedIndex() > index + 160);
+            Await.until("the accepted entries are applied", () -> voter.appliedIndex() > index + 160);
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static io.meridian.store.TopicCluster.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,11 +8,13 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.proto.Epoch;
 import io.meridian.store.common.Membership;
 import io.meridian.store.segment.SegmentName;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,7 +88,7 @@ final class SegmentRecoveryTest {
 
             lose(cluster, segment, "b");
 
-            eventually(
+            Await.until(
                     "b has the second batch", () -> cluster.folder("b").stats().missingBytes() == segment.length() / 2);
             cluster.nodes.stop("a");
             assertThat(fetch(cluster.store("b"), segment, 1)).contains("v1;");
@@ -95,6 +96,7 @@ final class SegmentRecoveryTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaThatWasRemovedInItsAbsenceAfterAFailoverKeepsItsRecords() throws Exception {
         try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("b", "c"))) {
             cluster.produce("v", 0, 1);
@@ -107,8 +109,8 @@ final class SegmentRecoveryTest {
                             cluster.nodes.replica("b").members().report(true).getTermsList())
                     .build();
             cluster.nodes.want(List.of("b"), epoch);
-            eventually("b leads", () -> cluster.nodes.replica("b").isLeader());
-            eventually(
+            Await.until("b leads", () -> cluster.nodes.replica("b").isLeader());
+            Await.until(
                     "c has entered the epoch", () -> cluster.nodes.replica("c").epoch() == 1);
             Membership with = cluster.nodes.replica("b").membership();
             Segment segment = cluster.segments().getFirst();

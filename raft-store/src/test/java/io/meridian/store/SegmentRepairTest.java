@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static io.meridian.store.StoreCluster.GROUP;
 import static io.meridian.store.TopicCluster.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import io.meridian.store.Verification.Verdict;
 import io.meridian.store.log.Folders;
 import io.meridian.store.membership.Replacement;
 import io.meridian.store.segment.SegmentName;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ final class SegmentRepairTest {
     }
 
     private static void awaitReason(TopicCluster cluster, String part) {
-        eventually("the leader waits for: " + part, () -> awaits(cluster).contains(part));
+        Await.until("the leader waits for: " + part, () -> awaits(cluster).contains(part));
     }
 
     private static String awaits(TopicCluster cluster) {
@@ -69,7 +69,7 @@ final class SegmentRepairTest {
             try {
                 long index = cluster.nodes.leader().appliedIndex();
                 cluster.nodes.start("c");
-                eventually(
+                Await.until(
                         "c is complete",
                         () -> cluster.store("a")
                                 .repair()
@@ -140,7 +140,7 @@ final class SegmentRepairTest {
             cluster.nodes.stop("c");
             cluster.nodes.isolate("b");
             cluster.nodes.isolate("a");
-            eventually("b is cut off", () -> !cluster.store("a").isConnected("b"));
+            Await.until("b is cut off", () -> !cluster.store("a").isConnected("b"));
             cluster.produce("lost", 1, 2);
             cluster.nodes.stop("a");
             Epoch epoch = Epoch.newBuilder()
@@ -154,7 +154,7 @@ final class SegmentRepairTest {
             cluster.nodes.isolate("a");
             cluster.nodes.wantExcept(old, List.of("b"), epoch);
             Replica leader = cluster.nodes.replica("b");
-            eventually("b leads", leader::isLeader);
+            Await.until("b leads", leader::isLeader);
             cluster.produceOn(() -> leader, "kept", 1, 2);
             assertThat(leader.state().read(group -> group.topics().totals(0)).epoch())
                     .as("the leader epoch of the first append after the failover")
@@ -164,14 +164,14 @@ final class SegmentRepairTest {
             cluster.nodes.start("c");
             cluster.nodes.heal("b");
             Replica follower = cluster.nodes.replica("c");
-            eventually(
+            Await.until(
                     "c has caught up", () -> follower.isServing() && follower.appliedIndex() >= leader.appliedIndex());
             cluster.nodes.stop("b");
             cluster.nodes.heal("a");
             Files.delete(cluster.file("c", segment));
             cluster.folder("c").verify(new SegmentName(0, segment.id()), _ -> {});
 
-            eventually(
+            Await.until(
                     "c has the part that both histories share",
                     () -> Files.exists(cluster.file("c", segment))
                             && cluster.store("c").repair().status(GROUP).missingSegments() == 0);
@@ -245,7 +245,7 @@ final class SegmentRepairTest {
             assertThat(cluster.nodes.replica("a").members().report(false).getVotes())
                     .isTrue();
             cluster.restart("b");
-            eventually(
+            Await.until(
                     "b is the only voter",
                     () -> cluster.nodes.replica("b").isLeader()
                             && awaits(cluster).isEmpty());
@@ -277,7 +277,7 @@ final class SegmentRepairTest {
             awaitReason(cluster, "one of the remaining voters");
 
             cluster.run(new DeleteRecords(TopicCluster.TOPIC, 0, lost.endOffset()));
-            eventually("the change is complete", () -> awaits(cluster).isEmpty());
+            Await.until("the change is complete", () -> awaits(cluster).isEmpty());
         }
     }
 
@@ -288,10 +288,10 @@ final class SegmentRepairTest {
             Folders.deleteAll(cluster.nodes.directoryOf("c"));
             cluster.startThrottled("c");
 
-            eventually("the replacement waits", () -> replace(cluster).text().contains("node c lacks 2 segments"));
+            Await.until("the replacement waits", () -> replace(cluster).text().contains("node c lacks 2 segments"));
             assertThat(replace(cluster).state()).isEqualTo(Replacement.State.UNDER_WAY);
             cluster.restart("c");
-            eventually("the replacement is done", () -> replace(cluster).state() == Replacement.State.DONE);
+            Await.until("the replacement is done", () -> replace(cluster).state() == Replacement.State.DONE);
             assertSameFiles(cluster, "c", "a");
         }
     }

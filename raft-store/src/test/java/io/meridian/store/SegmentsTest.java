@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -20,6 +19,7 @@ import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.store.segment.SegmentName;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ final class SegmentsTest {
 
             cluster.nodes.start("a");
 
-            eventually("the unused file is deleted", () -> !Files.exists(unused));
+            Await.until("the unused file is deleted", () -> !Files.exists(unused));
             assertThat(fetch(cluster, "a", 0).toString()).contains("first");
         }
     }

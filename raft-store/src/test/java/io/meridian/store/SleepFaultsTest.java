@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static io.meridian.store.SleepingCluster.VALUE;
 import static io.meridian.store.SleepingCluster.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,9 +14,11 @@ import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.TermEnd;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,11 @@ final class SleepFaultsTest {
             cluster.sleep("far", 0);
             assertThat(cluster.nodes
                             .replica("far")
-                            .tryCompute(0, keys -> keys.topics().segments(0).size()))
+                            .tryCompute(
+                                    0,
+                                    keys -> keys.part(GroupTopics.class)
+                                            .segments(0)
+                                            .size()))
                     .contains(1);
             SleepingCluster.damage(cluster.fileOf("far", 0));
 
@@ -93,6 +98,31 @@ final class SleepFaultsTest {
     }
 
     @Test
+    void aSnapshotIsInstalledWithoutTheFilesThatAreUnusableOnItsSender() throws Exception {
+        try (SleepingCluster cluster = new SleepingCluster(directory, List.of("a"), List.of("far"), Long.MAX_VALUE)) {
+            cluster.nodes.stop("far");
+            for (int database = 1; database <= 4; database++) {
+                cluster.fill(database, 0, 10);
+                cluster.sleep("a", database);
+            }
+            cluster.nodes.compactLog();
+            cluster.nodes.compactLog();
+            SleepingCluster.damage(cluster.fileOf("a", 1));
+            Files.write(cluster.fileOf("a", 2), new byte[1]);
+            for (Path file : cluster.filesOf("a", 3)) {
+                Files.delete(file);
+            }
+
+            Replica far = cluster.nodes.start("far").replica();
+
+            cluster.awaitCaughtUp();
+            assertThat(far.counters().snapshotsLoaded()).isEqualTo(1);
+            assertThat(far.sleep().repair().checkAll()).hasSize(3);
+            assertThat(cluster.read("far", 4, "GET k9")).isEqualTo(bulk(VALUE));
+        }
+    }
+
+    @Test
     @Tag("long")
     void withoutAPeerADamagedDatabaseFailsAloneAndIsNeverEmpty() throws Exception {
         try (SleepingCluster cluster = SleepingCluster.of(directory, "a")) {
@@ -123,7 +153,7 @@ final class SleepFaultsTest {
             cluster.snapshot("a");
 
             Files.write(file, intact);
-            eventually(
+            Await.until(
                     "the restored file is used",
                     () -> cluster.read("a", 1, "GET k1").equals(bulk(VALUE)));
             // Its origin may not have received the replies.
@@ -159,7 +189,7 @@ final class SleepFaultsTest {
             cluster.nodes.awaitEqualDigests();
             assertThat(cluster.isAsleep("far", 2)).isTrue();
             Path snapshots = cluster.nodes.groupDirectoryOf("far").resolve("snapshot");
-            eventually(
+            Await.until(
                     "its own snapshot is replaced",
                     () -> Stream.of(Objects.requireNonNull(snapshots.toFile().list()))
                             .noneMatch(
@@ -184,7 +214,7 @@ final class SleepFaultsTest {
             cluster.nodes.cutOutbound("far");
             cluster.run(1, "INCR n");
             long needsFile = cluster.nodes.leader().appliedIndex();
-            eventually("the entry waits for the file", () -> far.visibleIndex() >= needsFile);
+            Await.until("the entry waits for the file", () -> far.visibleIndex() >= needsFile);
             cluster.nodes.cut("far");
             for (Path outdated : cluster.filesOf("a", 1)) {
                 Files.delete(outdated);
@@ -193,7 +223,7 @@ final class SleepFaultsTest {
             cluster.run(1, "INCR n");
             long ahead = cluster.nodes.leader().appliedIndex();
             cluster.nodes.healOutbound("far");
-            eventually("it has recovered to a state beyond its log", () -> far.appliedIndex() >= ahead);
+            Await.until("it has recovered to a state beyond its log", () -> far.appliedIndex() >= ahead);
             cluster.nodes.stop("a");
 
             cluster.nodes.want(
@@ -204,7 +234,7 @@ final class SleepFaultsTest {
                             .addTerms(TermEnd.newBuilder().setTerm(1).setIndex(needsFile))
                             .build());
 
-            eventually("the replica stops", far::hasFailed);
+            Await.until("the replica stops", far::hasFailed);
             assertThat(far.status().problem().orElseThrow()).contains("ahead of its log");
         }
     }
@@ -229,8 +259,7 @@ final class SleepFaultsTest {
             // Past the gate, as if the database had fallen asleep after the batch was admitted.
             cluster.nodes
                     .replica(damaged)
-                    .parts()
-                    .batcher
+                    .batcher()
                     .submit(
                             batch,
                             new CommandBatch.Completion() {
@@ -249,7 +278,7 @@ final class SleepFaultsTest {
                             null);
 
             assertThat(TestClient.get(outcome)).isEqualTo(CommandBatch.Outcome.UNKNOWN);
-            eventually("another node leads", () -> !cluster.nodes.leaderName().equals(damaged));
+            Await.until("another node leads", () -> !cluster.nodes.leaderName().equals(damaged));
             assertThat(TestClient.untilApplied(cluster.nodes::leader, batch).replies())
                     .containsExactly(Reply.ONE);
             cluster.awaitCaughtUp();
@@ -344,7 +373,7 @@ final class SleepFaultsTest {
                 assertThat(cluster.nodes.running(node).store().sleep().repairs())
                         .isZero();
                 Path torn = cluster.nodes.groupDirectoryOf(node).resolve("sleeping/tmp-1-999");
-                eventually("leftovers are deleted", () -> !Files.exists(torn));
+                Await.until("leftovers are deleted", () -> !Files.exists(torn));
             }
         }
     }

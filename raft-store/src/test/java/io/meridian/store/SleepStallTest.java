@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
 import io.meridian.store.files.SmallDisk;
 import io.meridian.store.files.StoreException;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class SleepStallTest {
         });
         disk.fill(17 * SmallDisk.MIB);
         Store store = cluster.nodes.start("a").store();
-        eventually("the replay waits", () -> store.sleep().stallReason().isPresent());
+        Await.until("the replay waits", () -> store.sleep().stallReason().isPresent());
         return store;
     }
 
@@ -60,7 +60,7 @@ final class SleepStallTest {
                     FileChannel.open(disk.folder().resolve("of-another-program"), StandardOpenOption.WRITE)) {
                 filler.truncate(filler.size() - 17 * SmallDisk.MIB);
             }
-            eventually("the replay waits", () -> store.sleep().stallReason().isPresent());
+            Await.until("the replay waits", () -> store.sleep().stallReason().isPresent());
             assertThat(store.sleep().stallReason().orElseThrow()).contains("MiB");
             disk.free();
 
@@ -79,7 +79,7 @@ final class SleepStallTest {
             cluster.nodes.lead("b");
             Store store = restartAndStall(cluster, disk);
 
-            eventually(
+            Await.until(
                     "node a is elected",
                     () -> cluster.nodes.leader().transferLeadership(Optional.of("a"), Duration.ofSeconds(2)));
 

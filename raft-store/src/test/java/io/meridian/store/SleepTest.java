@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static io.meridian.store.SleepingCluster.VALUE;
 import static io.meridian.store.SleepingCluster.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import io.meridian.store.files.SmallDisk;
 import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.sleep.SleepRule;
 import io.meridian.store.state.DatabaseWalk;
+import io.meridian.testkit.Await;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,12 +41,12 @@ final class SleepTest {
                 cluster.fill(2, from, from + 200);
             }
             cluster.rule = SleepRule.requested(Duration.ofMillis(100));
-            eventually("both sleep", () -> cluster.isAsleep("a", 1) && cluster.isAsleep("a", 2));
+            Await.until("both sleep", () -> cluster.isAsleep("a", 1) && cluster.isAsleep("a", 2));
 
             cluster.fill(2, 0, 1);
             for (int round = 0; round < 3; round++) {
                 cluster.fill(1, 0, 1);
-                eventually("the small one sleeps again", () -> cluster.isAsleep("a", 1));
+                Await.until("the small one sleeps again", () -> cluster.isAsleep("a", 1));
             }
 
             assertThat(cluster.isAsleep("a", 2)).isFalse();
@@ -71,14 +71,14 @@ final class SleepTest {
 
             cluster.nodes.start("a");
             Store store = cluster.nodes.running("a").store();
-            eventually("the replay waits", () -> store.sleep().stallReason().isPresent());
+            Await.until("the replay waits", () -> store.sleep().stallReason().isPresent());
 
             // Still less than a snapshot must leave free.
             try (FileChannel filler =
                     FileChannel.open(disk.folder().resolve("of-another-program"), StandardOpenOption.WRITE)) {
                 filler.truncate(filler.size() - 20 * SmallDisk.MIB);
             }
-            eventually("the replay ends", () -> store.keyCount(2) == 3_000);
+            Await.until("the replay ends", () -> store.keyCount(2) == 3_000);
             assertThat(store.isAsleep(1)).isTrue();
             disk.free();
         }
@@ -136,14 +136,14 @@ final class SleepTest {
 
             cluster.rule = SleepRule.requested(Duration.ofMillis(200));
             cluster.run(3, "SET tiny 1");
-            eventually("idle databases sleep", () -> cluster.isAsleep("a", 1) && cluster.isAsleep("a", 2));
+            Await.until("idle databases sleep", () -> cluster.isAsleep("a", 1) && cluster.isAsleep("a", 2));
             assertThat(cluster.isAsleep("a", 3)).isFalse();
         }
     }
 
     private static int keysOfWalk(Replica replica, int database) {
         int[] keys = {0};
-        eventually(
+        Await.until(
                 "a walk starts",
                 () -> replica.walk(database)
                         .map(started -> {
@@ -243,12 +243,12 @@ final class SleepTest {
             cluster.sleepEverywhere(1, 2, 3);
             heard.clear();
 
-            eventually(
+            Await.until(
                     "a resident key expires",
                     () -> cluster.read("a", 0, "DBSIZE").equals(Reply.Int.of(9)));
-            eventually("the listener hears", () -> !heard.isEmpty());
+            Await.until("the listener hears", () -> !heard.isEmpty());
             assertThat(cluster.read("far", 2, "EXISTS k0")).isEqualTo(Reply.ZERO);
-            eventually(
+            Await.until(
                     "the woken one expires",
                     () -> cluster.read("far", 2, "DBSIZE").equals(Reply.Int.of(9)));
 
@@ -271,7 +271,7 @@ final class SleepTest {
             int[] cached = {0};
             int[] calmRounds = {0};
 
-            eventually("the cache turns over while nothing wakes", () -> {
+            Await.until("the cache turns over while nothing wakes", () -> {
                 long wakes = cluster.wakes("a");
                 cluster.run(
                         0,

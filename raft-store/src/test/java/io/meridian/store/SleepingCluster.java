@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -13,6 +12,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.sleep.SleepRule;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ final class SleepingCluster implements AutoCloseable {
     }
 
     void awaitCaughtUp() {
-        eventually("all replicas serve and have caught up", () -> {
+        Await.until("all replicas serve and have caught up", () -> {
             long index = nodes.leader().appliedIndex();
             return nodes.replicas().stream()
                     .allMatch(replica -> replica.isServing() && replica.appliedIndex() >= index);
@@ -90,7 +90,7 @@ final class SleepingCluster implements AutoCloseable {
 
     void sleep(String node, int database) {
         awaitCaughtUp();
-        eventually(
+        Await.until(
                 database + " sleeps on " + node,
                 () -> nodes.replica(node).sleep().sleep(database).isEmpty());
     }
@@ -128,7 +128,7 @@ final class SleepingCluster implements AutoCloseable {
     void snapshot(String node) {
         run(0, "INCR snapshots");
         awaitCaughtUp();
-        eventually("a snapshot is saved", () -> {
+        Await.until("a snapshot is saved", () -> {
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
             nodes.replica(node).snapshot(saved::complete);
             return saved.join();

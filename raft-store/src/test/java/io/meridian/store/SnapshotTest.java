@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +17,7 @@ import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.raft.Applier;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -88,7 +88,7 @@ public final class SnapshotTest {
             assertThat(replica.counters().snapshotsSaved()).isEqualTo(saved);
 
             fill(client, cluster, 450, 20_000);
-            eventually("the next one is saved", () -> replica.counters().snapshotsSaved() > saved);
+            Await.until("the next one is saved", () -> replica.counters().snapshotsSaved() > saved);
         }
     }
 
@@ -101,7 +101,7 @@ public final class SnapshotTest {
             cluster.startAll();
             TestClient client = new TestClient();
 
-            eventually("a snapshot is saved", () -> {
+            Await.until("a snapshot is saved", () -> {
                 client.run(cluster, "EVAL for\ti=1,1000000\tdo\tend 0");
                 return cluster.replica("a").counters().snapshotsSaved() > 0;
             });
@@ -118,7 +118,7 @@ public final class SnapshotTest {
             cluster.replica("far").raft().shutdown();
             TestClient client = new TestClient();
 
-            eventually("more than the first snapshot is saved", () -> {
+            Await.until("more than the first snapshot is saved", () -> {
                 client.run(cluster, "EVAL for\ti=1,1000000\tdo\tend 0");
                 return cluster.replica("a").counters().snapshotsSaved() >= 3;
             });
@@ -136,7 +136,7 @@ public final class SnapshotTest {
             cluster.start(first);
             // The election left an entry without commands, and the snapshot has that index.
             long committed = cluster.leader().status().committedIndex();
-            eventually("it is applied", () -> cluster.replica(first).appliedIndex() >= committed);
+            Await.until("it is applied", () -> cluster.replica(first).appliedIndex() >= committed);
             awaitSnapshot(cluster.replica(first));
 
             cluster.stop(first);
@@ -153,7 +153,7 @@ public final class SnapshotTest {
             TestClient client = new TestClient();
             fill(client, cluster, 2_000, 2_000);
 
-            eventually("a write is sent while a snapshot is saved", () -> {
+            Await.until("a write is sent while a snapshot is saved", () -> {
                 client.run(cluster, "SET k0 new");
                 CompletableFuture<Boolean> saved = new CompletableFuture<>();
                 cluster.leader().snapshot(saved::complete);
@@ -174,6 +174,7 @@ public final class SnapshotTest {
     }
 
     @Test
+    @Tag("long")
     void aLearnerThatIsTooFarBehindGetsASnapshotOverALinkOf150Milliseconds() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
@@ -198,15 +199,15 @@ public final class SnapshotTest {
             };
             far.onEffects(_ -> {}, missed, Effects.Interest.NONE);
 
-            eventually("it has the snapshot", () -> far.counters().snapshotsLoaded() == 1);
-            eventually("existing listeners are notified of the gap", () -> timesMissed.get() > 0);
-            eventually("it serves", far::isServing);
+            Await.until("it has the snapshot", () -> far.counters().snapshotsLoaded() == 1);
+            Await.until("existing listeners are notified of the gap", () -> timesMissed.get() > 0);
+            Await.until("it serves", far::isServing);
             assertThat(wasUndelivered)
                     .as("the snapshot's index counts as delivered only after that")
                     .isTrue();
             assertThat(TestClient.read(far, "STRLEN k299")).isEqualTo(new Reply.Int(20_000));
             client.run(cluster, "SET after install");
-            eventually("it follows", () -> Reply.Bulk.of("install").equals(TestClient.read(far, "GET after")));
+            Await.until("it follows", () -> Reply.Bulk.of("install").equals(TestClient.read(far, "GET after")));
             cluster.awaitEqualDigests();
         }
     }
@@ -227,10 +228,10 @@ public final class SnapshotTest {
                     .as("the first is still on its way")
                     .isZero();
 
-            eventually("it has taken both", () -> far.counters().snapshotsLoaded() == 2);
-            eventually("it serves", far::isServing);
+            Await.until("it has taken both", () -> far.counters().snapshotsLoaded() == 2);
+            Await.until("it serves", far::isServing);
             client.run(cluster, "SET after both");
-            eventually("it follows", () -> Reply.Bulk.of("both").equals(TestClient.read(far, "GET after")));
+            Await.until("it follows", () -> Reply.Bulk.of("both").equals(TestClient.read(far, "GET after")));
             cluster.awaitEqualDigests();
         }
     }
@@ -249,7 +250,7 @@ public final class SnapshotTest {
             assertThat(far.counters().snapshotsLoaded())
                     .as("the first is still on its way")
                     .isZero();
-            eventually("it follows", () -> Reply.Bulk.of("election").equals(TestClient.read(far, "GET after")));
+            Await.until("it follows", () -> Reply.Bulk.of("election").equals(TestClient.read(far, "GET after")));
             assertThat(far.status().problem()).isEmpty();
             cluster.awaitEqualDigests();
         }
@@ -264,7 +265,7 @@ public final class SnapshotTest {
         cluster.delay((from, to) -> from.equals("far") || to.equals("far") ? oneWay : 0);
         Replica far = cluster.start("far").replica();
         Path arriving = cluster.groupDirectoryOf("far").resolve("snapshot/partial");
-        eventually("the first snapshot is on its way", () -> Files.exists(arriving));
+        Await.until("the first snapshot is on its way", () -> Files.exists(arriving));
         return far;
     }
 
@@ -273,7 +274,7 @@ public final class SnapshotTest {
         for (int i = 0; i < 2; i++) {
             long index = client.run(cluster, "SET snapshot " + i).index();
             for (String node : nodes) {
-                eventually("it is applied", () -> cluster.replica(node).appliedIndex() >= index);
+                Await.until("it is applied", () -> cluster.replica(node).appliedIndex() >= index);
                 awaitSnapshot(cluster.replica(node));
             }
         }
@@ -316,7 +317,7 @@ public final class SnapshotTest {
         fill(client, cluster, 500, 5_000);
         cluster.awaitEqualDigests();
         Replica far = cluster.replica("far");
-        eventually("it serves", far::isServing);
+        Await.until("it serves", far::isServing);
         cluster.cut("far");
         for (int i = 0; i < 2; i++) {
             client.run(cluster, "SET k0 " + i);
@@ -357,7 +358,8 @@ public final class SnapshotTest {
 
             fill(new TestClient(), cluster, 300, 1_000);
 
-            eventually("a snapshot was taken", () -> cluster.leader().counters().snapshotsSaved() > 0);
+            Await.until(
+                    "a snapshot was taken", () -> cluster.leader().counters().snapshotsSaved() > 0);
         }
     }
 
@@ -394,7 +396,7 @@ public final class SnapshotTest {
     }
 
     public static void awaitSnapshot(Replica replica) {
-        eventually("a snapshot is saved", () -> {
+        Await.until("a snapshot is saved", () -> {
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
             replica.snapshot(saved::complete);
             return TestClient.get(saved);

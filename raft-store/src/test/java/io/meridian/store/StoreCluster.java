@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
-
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.family.AllCommands;
@@ -22,9 +20,11 @@ import io.meridian.store.peer.PeerSecret;
 import io.meridian.store.peer.PeerServer;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.peer.TransportThreads;
+import io.meridian.store.raft.Elections;
 import io.meridian.store.state.ReplicaDigest;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -123,7 +123,7 @@ public final class StoreCluster implements AutoCloseable {
         for (int i = 0; i < 2; i++) {
             new TestClient().run(this, "SET snapshot " + i);
             // It may be saving a snapshot on its own just then, and will not save a second one concurrently.
-            eventually("a snapshot is saved", () -> {
+            Await.until("a snapshot is saved", () -> {
                 CompletableFuture<Boolean> saved = new CompletableFuture<>();
                 leader().snapshot(saved::complete);
                 return saved.join();
@@ -218,11 +218,13 @@ public final class StoreCluster implements AutoCloseable {
         for (String node : nodes()) {
             start(node);
         }
-        leader();
+        try (Elections _ = Elections.campaignEarly(nodes())) {
+            leader();
+        }
         if (isFirstStart && versions.isEmpty() && holding.isEmpty() && nodes().containsAll(regions.keySet())) {
             // The leader raises the feature level soon after its election.
             // Tests that compare indexes must not race that entry.
-            eventually(
+            Await.until(
                     "the feature level is raised",
                     () -> leader().featureLevel() == AllCommands.TABLE.levels().highest());
         }
@@ -259,7 +261,7 @@ public final class StoreCluster implements AutoCloseable {
         ports.forEach((node, port) -> book.put(node, HOST, port));
         PeerChannels channels =
                 new PeerChannels(self, book, own, limits, (from, to) -> delay.nanos(from, to), Optional.empty());
-        PeerTransport transport = PeerTransport.open(self, book, channels, own, limits);
+        PeerTransport transport = PeerTransport.open(self, book, channels, own, limits, NodeClock.ofSystem());
         transport.regions().set(regions, mayRelay);
         @Nullable Store store = null;
         try {
@@ -390,7 +392,7 @@ public final class StoreCluster implements AutoCloseable {
 
     /** Makes a voter the leader now. A preferred leader gets there on its own, but only after a while. */
     public void lead(String node) {
-        eventually(node + " leads", () -> {
+        Await.until(node + " leads", () -> {
             Replica leader = leader();
             return replica(node).isLeader() || leader.transferLeadership(Optional.of(node), Duration.ofSeconds(2));
         });
@@ -398,7 +400,7 @@ public final class StoreCluster implements AutoCloseable {
 
     public Replica leader() {
         AtomicReference<@Nullable Replica> leader = new AtomicReference<>();
-        eventually("there is a leader", () -> {
+        Await.until("there is a leader", () -> {
             leader.set(leaderNow().orElse(null));
             return leader.get() != null;
         });
@@ -420,7 +422,7 @@ public final class StoreCluster implements AutoCloseable {
 
     /** Waits until all replicas have caught up with the leader, and asserts that their digests are equal. */
     public void awaitEqualDigests() {
-        eventually("all replicas have applied the same and have equal digests", () -> {
+        Await.until("all replicas have applied the same and have equal digests", () -> {
             ReplicaDigest first = replicas().getFirst().digest();
             return replicas().stream().allMatch(replica -> replica.digest().equals(first));
         });
@@ -428,8 +430,9 @@ public final class StoreCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (String name : List.copyOf(running.keySet())) {
-            stop(name);
+        List<String> names = List.copyOf(running.keySet());
+        try (Elections _ = Elections.abandonTransfers(names)) {
+            names.forEach(this::stop);
         }
         threads.values().forEach(TransportThreads::close);
     }

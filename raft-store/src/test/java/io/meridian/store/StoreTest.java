@@ -9,6 +9,7 @@ import io.meridian.engine.Reply;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.StoreException;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ final class StoreTest {
         Membership there = new Membership("there/1", List.of("a"), List.of());
         try (StoreCluster cluster = single()) {
             Replica before = cluster.start("a").store().start(there);
-            Eventually.eventually("the other group has a leader", before::isLeader);
+            Await.until("the other group has a leader", before::isLeader);
             TestClient.untilApplied(() -> before, new TestClient().batch("SET k there"));
             cluster.stop("a");
             Files.writeString(cluster.groupDirectoryOf("a").resolve("log").resolve("segments"), "nonsense\n");
@@ -118,7 +119,7 @@ final class StoreTest {
                         .hasMessageContaining("segments is damaged");
                 Replica after = node.store().start(there);
 
-                Eventually.eventually("the other group has a leader", after::isLeader);
+                Await.until("the other group has a leader", after::isLeader);
                 assertThat(TestClient.newest(after, "GET k")).isEqualTo(Reply.Bulk.of("there"));
                 assertThat(node.store().replicas()).containsExactly(after);
             }
@@ -131,7 +132,7 @@ final class StoreTest {
             cluster.startAll();
             new TestClient().run(cluster, "SET k v");
             for (String node : cluster.nodes()) {
-                Eventually.eventually(
+                Await.until(
                         "all know each other",
                         () -> read(cluster.groupDirectoryOf(node).resolve("peers"))
                                         .lines()
@@ -143,7 +144,7 @@ final class StoreTest {
 
             Replica lost = cluster.start("c").replica();
 
-            Eventually.eventually(
+            Await.until(
                     "it says what to do",
                     () -> lost.status().degradation().orElse("").contains("admin replace-node c"));
             assertThat(lost.status().problem()).isEmpty();
@@ -157,11 +158,10 @@ final class StoreTest {
     void aLogThatHasLostEntriesIsRefused() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
             cluster.startAll();
-            Eventually.eventually(
-                    "no entry will follow", () -> cluster.leader().featureLevel() == FeatureLevels.KNOWN.highest());
+            Await.until("no entry will follow", () -> cluster.leader().featureLevel() == FeatureLevels.KNOWN.highest());
             long index = new TestClient().run(cluster, "SET k v").index();
             Path commitIndexFile = cluster.groupDirectoryOf("a").resolve("floor");
-            Eventually.eventually(
+            Await.until(
                     "it remembers how far it was", () -> read(commitIndexFile).contains("index=" + index));
             cluster.stop("a");
             // As if the disk had damaged the last append, which then looks torn.
@@ -197,7 +197,7 @@ final class StoreTest {
             Store store = cluster.start("a").store();
             Replica other = store.start(new Membership("there/1", List.of("a"), List.of()));
             cluster.leader();
-            Eventually.eventually("the other group has a leader", other::isLeader);
+            Await.until("the other group has a leader", other::isLeader);
 
             new TestClient().run(cluster, "SET k here");
             TestClient.untilApplied(() -> other, new TestClient().batch("SET k there"));
@@ -232,7 +232,7 @@ final class StoreTest {
         StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of());
         cluster.startAll();
         new TestClient().run(cluster, "SET k v");
-        Eventually.eventually(
+        Await.until(
                 "it knows that it has started",
                 () -> read(cluster.groupDirectoryOf("a").resolve("replica")).contains("started"));
         cluster.stop("a");

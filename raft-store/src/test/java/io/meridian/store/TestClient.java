@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
-
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
@@ -12,6 +10,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica.ReadCompletion;
 import io.meridian.engine.entry.Replica.ReadPosition;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -83,7 +82,13 @@ public final class TestClient {
         return batch;
     }
 
+    /** Submits a batch as a node that knows the replica's epoch, or a later one. */
     static CompletableFuture<Result> submit(Replica replica, CommandBatch batch) {
+        batch.epoch(Math.max(batch.epoch(), replica.epoch()));
+        return submitUnchanged(replica, batch);
+    }
+
+    static CompletableFuture<Result> submitUnchanged(Replica replica, CommandBatch batch) {
         CompletableFuture<Result> fate = new CompletableFuture<>();
         replica.submit(batch, new CommandBatch.Completion() {
             @Override
@@ -110,7 +115,7 @@ public final class TestClient {
 
     public static Result.Applied untilApplied(Supplier<Replica> leader, CommandBatch batch) {
         Result.Applied[] applied = new Result.Applied[1];
-        eventually("a batch is applied", () -> {
+        Await.until("a batch is applied", () -> {
             if (get(submit(leader.get(), batch)) instanceof Result.Applied done) {
                 applied[0] = done;
                 return true;
@@ -152,7 +157,7 @@ public final class TestClient {
     /** A linearizable read, retried across leader changes as a router does. */
     public static Reply newest(Replica replica, String line) {
         Reply[] answer = new Reply[1];
-        eventually("a leader answers", () -> {
+        Await.until("a leader answers", () -> {
             try {
                 answer[0] = get(readLinearizable(replica, line));
                 return true;

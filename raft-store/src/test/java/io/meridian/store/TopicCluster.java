@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -22,6 +21,7 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.segment.MissingSegment;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.segment.SegmentName;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ final class TopicCluster implements AutoCloseable {
     }
 
     void awaitCaughtUp() {
-        eventually("all replicas serve and have caught up", () -> {
+        Await.until("all replicas serve and have caught up", () -> {
             long index = nodes.leader().appliedIndex();
             return nodes.replicas().stream()
                     .allMatch(replica -> replica.isServing() && replica.appliedIndex() >= index);
@@ -133,7 +133,7 @@ final class TopicCluster implements AutoCloseable {
     /** Waits until a node lacks exactly the segments with these base offsets. */
     void awaitMissing(String node, Long... baseOffsets) {
         awaitCaughtUp();
-        eventually(node + " lacks the segments at " + List.of(baseOffsets), () -> {
+        Await.until(node + " lacks the segments at " + List.of(baseOffsets), () -> {
             try {
                 return folder(node)
                         .missing()

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
@@ -14,8 +13,10 @@ import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.value.StringValue;
+import io.meridian.proto.DigestAnswer;
 import io.meridian.store.Verification.Report;
 import io.meridian.store.Verification.Verdict;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ final class VerifierTest {
     /** Retries while too few replicas are compared, because on a busy machine a node may be asked too late. */
     private static Verification verify(StoreCluster cluster, String asked, int compared) {
         AtomicReference<Verification> found = new AtomicReference<>();
-        eventually(compared + " are compared", () -> {
+        Await.until(compared + " are compared", () -> {
             try {
                 found.set(new Verifier(cluster.running(asked).store()).verify(cluster.replica(asked)));
             } catch (InterruptedException interrupted) {
@@ -71,6 +72,21 @@ final class VerifierTest {
     }
 
     @Test
+    void aClosedReplicaAnswersInsteadOfWaitingForAnEntry() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            Replica replica = cluster.replica("far");
+            CompletableFuture<DigestAnswer> before = Verifier.answer(replica, Long.MAX_VALUE);
+
+            cluster.stop("far");
+
+            assertThat(List.of(before, Verifier.answer(replica, Long.MAX_VALUE)))
+                    .allSatisfy(answer -> assertThat(answer)
+                            .isCompletedWithValueMatching(
+                                    found -> !found.getProblem().isEmpty()));
+        }
+    }
+
+    @Test
     void aReplicaThatDiffersIsNamedEvenIfItLeadsAndAnotherIsDown() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of("far", "gone"))) {
             cluster.nodes().forEach(node -> cluster.version(node, storing(node.equals("a") ? "wrong" : "right")));
@@ -95,7 +111,7 @@ final class VerifierTest {
             keys.put(Bytes.of("k"), new StringValue(Bytes.of(value)), KeyspaceView.NEVER);
             return Reply.OK;
         }));
-        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values());
+        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values(), AllCommands.PARTS);
     }
 
     @Test

@@ -11,7 +11,10 @@ import java.util.Objects;
 
 /** The commands and logins that this node recently denied, as ACL LOG reports them. Safe for any thread. */
 public final class AclLog {
-    /** The maximum number of entries per database. */
+    /**
+     * Limit (diagnostics): {@code ACL LOG} entries | {ENTRIES_MAX} per database, {ALL_ENTRIES_MAX} in total | The
+     * oldest are dropped
+     */
     private static final int ENTRIES_MAX = 128;
     /** Identical denials within this interval share one entry. */
     private static final long GROUPING_MILLIS = 60_000;

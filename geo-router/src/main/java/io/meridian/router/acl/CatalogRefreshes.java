@@ -31,7 +31,10 @@ final class CatalogRefreshes {
     private static final Reply.Failure BEFORE_FAILOVER = FailureKind.LOADING.failure(
             "this node's databases are from before a failover, and it cannot reach the metadata group to update them");
 
-    /** Beyond this the oldest refresh is forgotten, and its login waits for another. */
+    /**
+     * Limit (pubsub): Credentials with a catalog refresh in progress or just ended | {CREDENTIALS_MAX} | The oldest
+     * waits for another refresh
+     */
     private static final int CREDENTIALS_MAX = 10_000;
 
     /** How long the outcome of a refresh stands for all logins with the same credential. */
@@ -52,7 +55,7 @@ final class CatalogRefreshes {
     }
 
     void attach(Environment environment) {
-        nanoClock = environment::nanos;
+        nanoClock = environment.clock()::nanos;
     }
 
     /** The id at the end of a created database's name; empty for a name of any other form. */

@@ -11,6 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe.
  */
 public final class SharedBudget {
+    /**
+     * Limit (clients): A created database's part of the budgets for subscriptions, tracking and blocked commands |
+     * 1/{SHARES} of each | As beyond the whole budget
+     */
     private static final int SHARES = 8;
 
     private final ByteBudget total;

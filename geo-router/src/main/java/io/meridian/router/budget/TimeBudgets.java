@@ -39,7 +39,11 @@ public final class TimeBudgets {
     /** A database with credits is refused work that is already queued if it would have to wait longer than this. */
     public static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /** A database without credits may use one part in this many of its group's time. */
+    /**
+     * Limit (waiting): Time share of a database, while another database writes to its group | 1/{SHARE_DIVISOR}, or
+     * 1/{CREDITS_SHARE_DIVISOR} with credits, in bursts of that part of {TimeAccount.BURST_NANOS} | Its commands wait,
+     * and then get {@code BUSY}; see [isolation](../concepts/isolation.md#time-budgets)
+     */
     private static final int SHARE_DIVISOR = 4;
 
     /**

@@ -59,7 +59,7 @@ public final class ClientState implements Session.Client {
         this.id = id;
         this.connection = connection;
         this.environment = environment;
-        this.openedNanos = environment.nanos();
+        this.openedNanos = environment.clock().nanos();
         this.lastNanos = new AtomicLong(openedNanos);
     }
 
@@ -69,7 +69,7 @@ public final class ClientState implements Session.Client {
     }
 
     private long ageSeconds() {
-        return (environment.nanos() - openedNanos) / 1_000_000_000;
+        return (environment.clock().nanos() - openedNanos) / 1_000_000_000;
     }
 
     @Override
@@ -193,7 +193,7 @@ public final class ClientState implements Session.Client {
 
     /** The time since the client's last command. */
     public long idleSeconds() {
-        return (environment.nanos() - lastNanos.getAcquire()) / 1_000_000_000;
+        return (environment.clock().nanos() - lastNanos.getAcquire()) / 1_000_000_000;
     }
 
     public int watched() {
@@ -212,7 +212,7 @@ public final class ClientState implements Session.Client {
 
     /** Records activity. Once per loop iteration is enough, because idle time is reported in seconds. */
     public void touch() {
-        lastNanos.setRelease(environment.nanos());
+        lastNanos.setRelease(environment.clock().nanos());
     }
 
     public void ran(String command) {

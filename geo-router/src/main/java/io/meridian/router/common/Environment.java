@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.common;
 
+import io.meridian.time.NodeClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
@@ -9,17 +10,16 @@ import java.util.random.RandomGenerator;
  * loops and {@code Peers}. Safe for any thread.
  */
 public interface Environment {
-    /** The JVM's clocks, random generators and threads. */
-    Environment SYSTEM = new SystemEnvironment();
+    /** The given clock, with the JVM's random generators and threads. */
+    static Environment of(NodeClock clock) {
+        return new SystemEnvironment(clock);
+    }
 
-    /** The monotonic clock for deadlines, timeouts and ages. */
-    long nanos();
+    /** The clock for deadlines, timeouts, ages and waits. */
+    NodeClock clock();
 
     /** The monotonic clock that measures how long code ran, for statistics, time budgets and traces. */
     long stopwatchNanos();
-
-    /** The machine's wall clock. */
-    long epochMillis();
 
     /** A fast generator for sampling, to be used on the calling thread only. */
     RandomGenerator random();
@@ -32,7 +32,4 @@ public interface Environment {
 
     /** Runs a task on another thread. */
     void runInBackground(Runnable task);
-
-    /** Blocks the calling thread, which must not be an event loop. */
-    void sleep(long millis) throws InterruptedException;
 }

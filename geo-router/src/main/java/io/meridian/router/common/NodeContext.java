@@ -98,9 +98,9 @@ public final class NodeContext {
         return environment;
     }
 
-    /** See {@link Environment#nanos}. */
+    /** The monotonic clock for deadlines, timeouts and ages. */
     public long nanos() {
-        return environment.nanos();
+        return environment.clock().nanos();
     }
 
     /** See {@link Environment#stopwatchNanos}. */

@@ -26,7 +26,18 @@ import org.jspecify.annotations.Nullable;
  * than an eighth in all must leave a quarter free. Safe for any thread.
  */
 public final class RequestBudget {
-    /** Requests up to this size need no budget, because a single read from the socket may be this large anyway. */
+    /**
+     * Limit (resp): Large requests: those above {SHORT_BYTES_MAX}, per node, while they arrive or are queued in a
+     * transaction. HTTP bodies count twice, until answered or until only their last command is waiting |
+     * 1/{Serving.REQUEST_BUDGET_DIVISOR} of the heap; one connection at a time may exceed it. A created database gets
+     * [one request and an eighth](../concepts/isolation.md#large-requests) | Their connections are paused, and resume
+     * in arrival order within a created database, or within all configured ones. A client that holds budget others need
+     * is disconnected after {Frontends.UNREAD_MILLIS_MAX} of inactivity (HTTP: after {Timeouts.BODY_MILLIS_MAX}). HTTP
+     * commands held up meanwhile for {@code timeouts.request}, as by {@code CLIENT PAUSE} or a quota, get {@code BUSY}
+     * without running
+     *
+     * <p>Requests up to this size need no budget, because a single read from the socket may be this large anyway.
+     */
     public static final int SHORT_BYTES_MAX = 64 * 1024;
 
     /** The key of the queue that all configured databases share. */

@@ -21,6 +21,8 @@ public final class RouterErrors {
     /**
      * The error for a resent read that would see later writes of its own session, or that reached a node which has not
      * applied everything that the session has seen.
+     *
+     * @apiNote This concerns a read between or after pipelined writes. The writes have their own replies.
      */
     public static final Reply.Failure READ_ABORTED =
             new Reply.Failure("ERR read aborted: the leader changed and pipeline order could not be kept; retry");
@@ -64,7 +66,11 @@ public final class RouterErrors {
         return level.isBounded() ? noLeader(group, tooStale + ": nothing was read", "") : noLeader(group);
     }
 
-    /** The error for a session whose token is from after a failover that this node has not learned of. */
+    /**
+     * The error for a session whose token is from after a failover that this node has not learned of.
+     *
+     * @apiNote The session's token is from after a failover that this node does not know.
+     */
     public static Reply.Failure missedFailover(String group) {
         return FailureKind.CLUSTERDOWN.failure("this node has missed a failover of group " + group
                 + " (or of a removed group) that the session has seen, nothing was applied: "
@@ -90,7 +96,11 @@ public final class RouterErrors {
                 };
     }
 
-    /** Upstash's error for a command beyond the daily limit. The command was not run. */
+    /**
+     * Upstash's error for a command beyond the daily limit. The command was not run.
+     *
+     * @apiNote The quota is reset at midnight UTC.
+     */
     public static Reply.Failure dailyLimitExceeded(long limit, long used) {
         return new Reply.Failure(DAILY_LIMIT + limit + ", Usage: " + used);
     }
@@ -108,7 +118,11 @@ public final class RouterErrors {
         return FailureKind.MISCONF.failure("group " + group + " takes no writes, nothing was applied: " + reason);
     }
 
-    /** The error for a command or option that some replicas do not support yet, and could not apply. */
+    /**
+     * The error for a command or option that some replicas do not support yet, and could not apply.
+     *
+     * @apiNote Upgrade the nodes that the message names.
+     */
     public static Reply.Failure belowLevel(String group, int level, int needed, List<String> awaited) {
         return new Reply.Failure(BELOW_LEVEL + needed + " of group " + group + ", which is at level " + level
                 + (awaited.isEmpty()

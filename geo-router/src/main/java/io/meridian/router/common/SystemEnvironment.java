@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.common;
 
+import io.meridian.time.NodeClock;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -9,21 +10,21 @@ import java.util.random.RandomGenerator;
 
 /** The {@link Environment} of a real node. */
 final class SystemEnvironment implements Environment {
+    private final NodeClock clock;
     private final SecureRandom ids = new SecureRandom();
 
+    SystemEnvironment(NodeClock clock) {
+        this.clock = clock;
+    }
+
     @Override
-    public long nanos() {
-        return System.nanoTime();
+    public NodeClock clock() {
+        return clock;
     }
 
     @Override
     public long stopwatchNanos() {
-        return System.nanoTime();
-    }
-
-    @Override
-    public long epochMillis() {
-        return System.currentTimeMillis();
+        return clock.nanos();
     }
 
     @Override
@@ -44,10 +45,5 @@ final class SystemEnvironment implements Environment {
     @Override
     public void runInBackground(Runnable task) {
         Thread.startVirtualThread(task);
-    }
-
-    @Override
-    public void sleep(long millis) throws InterruptedException {
-        Thread.sleep(millis);
     }
 }

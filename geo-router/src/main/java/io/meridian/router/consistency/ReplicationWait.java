@@ -3,6 +3,7 @@ package io.meridian.router.consistency;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.Topology;
 import io.meridian.router.common.Loop;
@@ -158,10 +159,7 @@ final class ReplicationWait implements SessionWaits.Wait {
         Runnable unknown = () -> loop.schedule(() -> ask(learner, wanted), RETRY_MILLIS);
         boolean isOnDisk = durability == Durability.DISK;
         Peers.AwaitedEntry entry = new Peers.AwaitedEntry(
-                route.name(),
-                incarnation,
-                epoch,
-                minIndex,
+                new Layout.Fence(route.name(), incarnation, minIndex, epoch),
                 isOnDisk,
                 isOnDisk ? OptionalInt.of(database) : OptionalInt.empty());
         peers.whenApplied(learner.id().name(), entry, arrived, unknown);

@@ -15,6 +15,10 @@ import java.util.function.LongSupplier;
 
 /** Buffers commands until a monitor takes them. While it is full, it only counts them. Safe for any thread. */
 final class CommandTap implements Tap {
+    /**
+     * Limit (diagnostics): Console: a monitor's commands on one node, between two polls {MergedMonitor.POLL_MILLIS}
+     * apart | {BUFFER_BYTES_MAX}, about 2,000 short commands | They are counted in {@code dropped}
+     */
     static final int BUFFER_BYTES_MAX = 512 << 10;
 
     private static final int ARG_BYTES_MAX = 512;

@@ -27,10 +27,12 @@ public final class DatabaseInspector {
     /** The limit on the monitors and samples of one owner's databases. */
     public static final int TAPS_PER_OWNER_MAX = TapLeases.TAPS_PER_OWNER_MAX;
 
-    /** A node that has not answered by then counts as missing. */
+    /** Limit (diagnostics): Console: waiting for a node | {TIMEOUT_MILLIS} | It is listed in {@code missing_nodes} */
     static final long TIMEOUT_MILLIS = 2_000;
 
-    /** How long a tap stays open after its next request was due. */
+    /**
+     * Limit (diagnostics): Console: a monitor or sample that its node no longer polls | {LEASE_MILLIS} | It is closed
+     */
     static final int LEASE_MILLIS = 5_000;
 
     private final NodeContext context;
@@ -91,7 +93,7 @@ public final class DatabaseInspector {
         }
         // A node that does not open its tap is reported as missing when the tap is closed.
         var _ = Broadcast.send(context.otherNodes(), node -> ask(node, open));
-        context.environment().sleep(time.toMillis()); // the sampling period
+        context.environment().clock().sleep(time.toMillis()); // the sampling period
         return Optional.of(askAll(about(database).setClose(tap)));
     }
 

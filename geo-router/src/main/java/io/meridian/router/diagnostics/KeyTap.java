@@ -19,7 +19,13 @@ import java.util.List;
  * for any thread.
  */
 final class KeyTap implements Tap {
+    /**
+     * Limit (diagnostics): Console: a hot key sample, per node | {DiagnosticsEndpoints.SECONDS_MAX}; {KEYS_MAX} keys of
+     * up to {KEY_BYTES_MAX}; the first {KEYS_PER_COMMAND_MAX} keys of a command | The least used keys are dropped;
+     * longer and further ones are ignored
+     */
     private static final int KEYS_MAX = 512;
+
     private static final int KEY_BYTES_MAX = 1_024;
 
     /** Bounds the time for which one command holds the lock, and with it other event loops. */

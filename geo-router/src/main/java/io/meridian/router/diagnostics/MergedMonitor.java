@@ -81,12 +81,13 @@ public final class MergedMonitor implements AutoCloseable {
         sources.keySet().retainAll(nodes);
         for (String node : nodes) {
             Source source = sources.computeIfAbsent(node, _ -> new Source());
-            boolean isDue = source.state != State.MISSING || environment.nanos() - source.failedNanos >= RETRY_NANOS;
+            boolean isDue =
+                    source.state != State.MISSING || environment.clock().nanos() - source.failedNanos >= RETRY_NANOS;
             if (source.pending == null && isDue) {
                 source.pending = cluster.ask(node, poll);
             }
         }
-        environment.sleep(POLL_MILLIS);
+        environment.clock().sleep(POLL_MILLIS);
         List<Line> lines = new ArrayList<>();
         long dropped = 0;
         for (Map.Entry<String, Source> entry : sources.entrySet()) {
@@ -105,7 +106,7 @@ public final class MergedMonitor implements AutoCloseable {
         source.pending = null;
         if (call.state() != Future.State.SUCCESS || call.resultNow().getNoTap()) {
             source.state = State.MISSING;
-            source.failedNanos = environment.nanos();
+            source.failedNanos = environment.clock().nanos();
             return 0;
         }
         source.state = State.OPEN;

@@ -22,7 +22,10 @@ import java.util.function.Supplier;
 
 /** Answers for this node's part of {@link DatabaseInspector}, whichever node asks. Safe for any thread. */
 public final class NodeInspector {
-    /** A list ends once it has reached this size, whatever its limit. */
+    /**
+     * Limit (diagnostics): Console: one node's part of a [slow log or client list](../guides/console.md) |
+     * {DiagnosticsEndpoints.LIST_MAX} entries, and {LIST_BYTES_MAX} | The rest is left out; {@code total} counts it
+     */
     private static final int LIST_BYTES_MAX = 512 << 10;
 
     private static final InspectReply DONE = InspectReply.getDefaultInstance();
@@ -59,7 +62,7 @@ public final class NodeInspector {
             case SAMPLE -> CompletableFuture.completedFuture(sample(database, request.getSample()));
             case CLOSE ->
                 taps.close(database, request.getClose()).orElse(null) instanceof KeyTap sample
-                        ? inBackground(() -> sample.result(environment.nanos()))
+                        ? inBackground(() -> sample.result(environment.clock().nanos()))
                         : CompletableFuture.completedFuture(NO_TAP);
             case KIND_NOT_SET -> throw new CorruptBytesException("unknown kind of diagnostics request");
         };
@@ -118,7 +121,10 @@ public final class NodeInspector {
     }
 
     private InspectReply monitor(int database, InspectRequest.Lease lease) {
-        return taps.renew(database, lease, () -> new CommandTap(environment.nanos(), context.host()::epochMicros))
+        return taps.renew(
+                                        database,
+                                        lease,
+                                        () -> new CommandTap(environment.clock().nanos(), context.host()::epochMicros))
                                 .orElse(null)
                         instanceof CommandTap tap
                 ? tap.take()
@@ -126,7 +132,7 @@ public final class NodeInspector {
     }
 
     private InspectReply sample(int database, InspectRequest.Lease lease) {
-        return taps.renew(database, lease, () -> new KeyTap(environment.nanos()))
+        return taps.renew(database, lease, () -> new KeyTap(environment.clock().nanos()))
                         .isPresent()
                 ? DONE
                 : NO_TAP;

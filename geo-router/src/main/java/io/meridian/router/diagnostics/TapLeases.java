@@ -18,6 +18,11 @@ import java.util.function.Supplier;
  */
 final class TapLeases {
     static final int TAPS_MAX = 128;
+    /**
+     * Limit (diagnostics): Console: monitors and hot key samples on a node, whichever node serves them |
+     * {TAPS_PER_OWNER_MAX} per owner, {TAPS_MAX} in total | 429 from the node that is asked; another node is listed in
+     * {@code missing_nodes}
+     */
     static final int TAPS_PER_OWNER_MAX = 16;
 
     private final Monitors monitors;
@@ -42,7 +47,7 @@ final class TapLeases {
             return Optional.empty();
         }
         Tap tap = known == null ? opener.get() : known.tap();
-        long endNanos = environment.nanos() + TimeUnit.MILLISECONDS.toNanos(lease.getMillis());
+        long endNanos = environment.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(lease.getMillis());
         open.put(key, new Leased(tap, lease.getOwner(), endNanos));
         if (known == null) {
             monitors.attach(database, tap);
@@ -66,7 +71,7 @@ final class TapLeases {
     }
 
     synchronized void closeExpired() {
-        long now = environment.nanos();
+        long now = environment.clock().nanos();
         List<Key> expired = open.entrySet().stream()
                 .filter(entry -> now - entry.getValue().endNanos() >= 0)
                 .map(Map.Entry::getKey)

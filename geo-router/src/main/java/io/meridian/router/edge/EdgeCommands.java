@@ -38,7 +38,11 @@ public final class EdgeCommands {
     /** The position of the subcommand. */
     private static final int NAME = 2;
 
-    /** How long a login waits for this node to find its database and users; shorter than an edge's timeout. */
+    /**
+     * Limit (links): Login that waits for its database or users | {LOGIN_MILLIS_MAX} | {@code LOADING}
+     *
+     * <p>That is shorter than an edge's timeout.
+     */
     private static final long LOGIN_MILLIS_MAX = 2_000;
 
     private static final long LOGIN_RETRY_MILLIS = 10;

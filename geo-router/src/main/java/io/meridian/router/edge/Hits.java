@@ -5,7 +5,13 @@ import io.meridian.engine.CommandException;
 
 /** The reads that an edge says it has served from its cache, and the bytes of their requests and replies. */
 record Hits(long count, long receivedBytes, long sentBytes) {
-    /** A pipelining client gets about a million reads or a gigabyte per second from a node. */
+    /**
+     * Limit (links): Reported hits, per database and node | One hit per {NANOS_PER_HIT} and one byte per
+     * {NANOS_PER_BYTE} since the last report, for at most {CacheLinks.REPORT_NANOS_MAX}; none before the link's first
+     * fill | The rest is not metered
+     *
+     * <p>A pipelining client gets about a million reads or a gigabyte per second from a node.
+     */
     private static final long NANOS_PER_HIT = 1_000;
 
     private static final long NANOS_PER_BYTE = 1;

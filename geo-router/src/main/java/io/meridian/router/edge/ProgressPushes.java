@@ -18,10 +18,15 @@ final class ProgressPushes {
     /** A replica learns its own staleness this often. */
     static final long INTERVAL_MILLIS = 100;
 
-    /** Collects the writes and fills that ask for a push. */
+    /**
+     * Limit (links): Progress pushes | One in {SOON_MILLIS} per link; about {CacheLinks.PUSHES_PER_MILLI * 1000} a
+     * second for one database's writes | They cover more writes each
+     *
+     * <p>Collects the writes and fills that ask for a push.
+     */
     private static final long SOON_MILLIS = 1;
 
-    /** An edge that has been silent for this long gets no pushes until its next request. */
+    /** Limit (links): Link without a request | {SILENCE_NANOS_MAX} | It gets no progress until its next request */
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
     private final EdgeContext node;

@@ -19,8 +19,10 @@ public final class FeedService extends ReplicaNewsGrpc.ReplicaNewsImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(FeedService.class);
 
     /**
-     * A feed is ended when this many bytes are queued for it. The queues of different nodes mostly share the same
-     * arrays.
+     * Limit (peers): Replica feed, per group and node | {WAITING_BYTES_MAX} | The feed is closed, and that node's
+     * subscribers are disconnected
+     *
+     * <p>The queues of different nodes mostly share the same arrays.
      */
     private static final long WAITING_BYTES_MAX = 32L << 20;
 

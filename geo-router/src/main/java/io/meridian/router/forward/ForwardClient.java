@@ -38,11 +38,6 @@ public final class ForwardClient implements Peers, AutoCloseable {
     private final Map<String, ForwardLink> links = new ConcurrentHashMap<>();
     private final ScheduledFuture<?> sweeping;
 
-    /** Creates a client that uses the system clock. */
-    public ForwardClient(Function<String, Channel> channels, long callMillisMax, ScheduledExecutorService timer) {
-        this(channels, callMillisMax, timer, Environment.SYSTEM);
-    }
-
     /**
      * @param channels returns the channel to a node, always the same one; the caller remains responsible for
      *     closing it
@@ -93,10 +88,10 @@ public final class ForwardClient implements Peers, AutoCloseable {
     @Override
     public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
         AppliedRequest.Builder applied = AppliedRequest.newBuilder()
-                .setGroup(entry.group())
-                .setIndex(entry.index())
-                .setIncarnation(entry.incarnation())
-                .setEpoch(entry.epoch())
+                .setGroup(entry.position().group())
+                .setIndex(entry.position().index())
+                .setIncarnation(entry.position().incarnation())
+                .setEpoch(entry.position().epoch())
                 .setOnDisk(entry.isOnDisk());
         entry.recordsOf().ifPresent(applied::setRecordsOf);
         ForwardRequest.Builder request = ForwardRequest.newBuilder().setApplied(applied);
@@ -145,7 +140,8 @@ public final class ForwardClient implements Peers, AutoCloseable {
     }
 
     private ForwardLink link(String node) {
-        return links.computeIfAbsent(node, name -> new ForwardLink(name, channels.apply(name), environment::nanos));
+        return links.computeIfAbsent(
+                node, name -> new ForwardLink(name, channels.apply(name), environment.clock()::nanos));
     }
 
     private void sweep() {

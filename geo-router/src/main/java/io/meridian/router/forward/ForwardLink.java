@@ -44,11 +44,23 @@ import org.slf4j.LoggerFactory;
  */
 final class ForwardLink {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
-    /** The limit on bytes in flight to one node. It is a safety bound, far above what the proposal buffers allow. */
+    /**
+     * Limit (peers): Forwarding stream: bytes in flight | {BYTES_MAX} | Refused as not applied
+     *
+     * <p>It is a safety bound, far above what the proposal buffers allow.
+     */
     private static final long BYTES_MAX = 256L << 20;
 
-    /** The maximum is short, because clients may wait that much longer for a leader after a partition heals. */
-    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(50), Duration.ofMillis(500));
+    /**
+     * Limit (peers): Forwarding stream: reconnects | Backoff from {BACKOFF_MIN} to {BACKOFF_MAX}, reset when that node
+     * becomes leader | Requests are refused as not applied, and retried
+     *
+     * <p>The maximum is short, because clients may wait that much longer for a leader after a partition heals.
+     */
+    private static final Duration BACKOFF_MIN = Duration.ofMillis(50);
+
+    private static final Duration BACKOFF_MAX = Duration.ofMillis(500);
+    private static final Backoff BACKOFF = Backoff.exponential(BACKOFF_MIN, BACKOFF_MAX);
     /** The timeout for the stream's acknowledgement. The kernel of a hanging node still accepts connections. */
     private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(5);
 

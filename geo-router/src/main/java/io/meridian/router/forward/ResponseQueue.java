@@ -11,8 +11,10 @@ import java.util.ArrayDeque;
  */
 final class ResponseQueue<T extends MessageLite> {
     /**
-     * Reads are rejected once this many bytes are queued, so that one distant node cannot hold several of the largest
-     * replies.
+     * Limit (peers): Forwarding stream: queued responses | {BYTES_MAX}; no request is accepted while one waits | Reads
+     * are refused and retried; piggybacked reads fail; replies to writes are kept
+     *
+     * <p>One distant node must not hold several of the largest replies.
      */
     static final long BYTES_MAX = 72L << 20;
 

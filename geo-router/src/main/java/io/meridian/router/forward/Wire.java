@@ -35,13 +35,20 @@ final class Wire {
     /** Replies up to this length are always sent, because the error that would replace them is no shorter. */
     private static final int SMALL_BYTES = 128;
 
+    /**
+     * @apiNote This concerns reads after a pipelined write, on a node that is not the leader. Retry the read.
+     */
     private static final Reply.Failure REPLIES_TOO_LONG = new Reply.Failure(
             "ERR the replies of these commands together are too long to be sent from the leader, read again");
+
     private static final Reply.Failure APPLIED_REPLIES_TOO_LONG = FailureKind.APPLIED.failure(
             "the replies of these commands together are too long to be sent from the leader");
 
     /**
      * The error for a read's reply that is within its limit but exceeds the message size, as with very many numbers.
+     *
+     * @apiNote The reply has millions of numbers, and {@code limits.reply-bytes} is near its maximum. Ask for less at a
+     *     time.
      */
     static final Reply.Failure LONGER_THAN_A_MESSAGE =
             new Reply.Failure("ERR the reply is too long to be sent from the leader");

@@ -5,6 +5,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.Incident;
+import io.meridian.time.NodeClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -28,7 +29,12 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** A port for client connections. It enforces the connection limit, and shuts down gracefully. */
+/**
+ * A port for client connections. It enforces the connection limit, and shuts down gracefully.
+ *
+ * <p>Limit (clients): Connections | {limits.connections} per node, for RESP, HTTP and Kafka each;
+ * {databases.*.connections} | The connection is rejected
+ */
 public final class ClientPort implements AutoCloseable {
     /**
      * The limit on connections that are being rejected with an error at a time. A TLS handshake costs time and memory.
@@ -42,6 +48,7 @@ public final class ClientPort implements AutoCloseable {
     private static final long LINGER_MILLIS = 500;
     private static final long CLOSE_MILLIS = 10_000;
 
+    private final NodeClock clock;
     private final ClientTls tls;
     private final Proxies proxies;
     private final IntSupplier connectionsMax;
@@ -79,8 +86,10 @@ public final class ClientPort implements AutoCloseable {
             Proxies proxies,
             IntSupplier connectionsMax,
             Counters counters,
-            Protocol protocol)
+            Protocol protocol,
+            NodeClock clock)
             throws BindException {
+        this.clock = clock;
         this.tls = tls;
         this.proxies = proxies;
         this.connectionsMax = connectionsMax;
@@ -227,14 +236,14 @@ public final class ClientPort implements AutoCloseable {
 
     /** Runs the action for each connection on its own thread, and waits briefly for all to finish. */
     public void onEach(Consumer<Channel> action) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ACTION_MILLIS);
+        long deadline = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(ACTION_MILLIS);
         List<Future<?>> submitted = new ArrayList<>();
         // Do not stream over the group: its spliterator reports a fixed size, and fails if a client leaves meanwhile.
         for (Channel channel : open) {
             submitted.add(channel.eventLoop().submit(() -> action.accept(channel)));
         }
         for (Future<?> done : submitted) {
-            done.awaitUninterruptibly(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            done.awaitUninterruptibly(Math.max(0, deadline - clock.nanos()), TimeUnit.NANOSECONDS);
         }
     }
 

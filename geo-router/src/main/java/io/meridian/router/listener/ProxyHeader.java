@@ -32,7 +32,10 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     /** A proxy sends the header as soon as it has connected. */
     static final long TIMEOUT_MILLIS = 10_000;
 
-    /** The limit on the extensions of a version 2 header, which are ignored. */
+    /**
+     * Limit (resp): [PROXY protocol](../operations/security.md#proxy-protocol) header, also before HTTP |
+     * {EXTENSION_BYTES_MAX} of extensions; {TIMEOUT_MILLIS} | The connection is closed
+     */
     static final int EXTENSION_BYTES_MAX = 4_096;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProxyHeader.class);

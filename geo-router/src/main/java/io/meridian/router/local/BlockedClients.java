@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One new element wakes one client, however many are blocked. That client's node then sends the command as an
  * ordinary write if the client is still connected, so nothing is popped for a client that is gone. Safe for any thread.
+ *
+ * <p>Limit (waiting): Blocked clients of all nodes, registered at a leader | 1/{Serving.REQUEST_BUDGET_DIVISOR * 2} of
+ * the heap | They register again, at least every {BlockedWrite.PAUSE_MILLIS_MAX}
  */
 public final class BlockedClients {
     /**

@@ -5,7 +5,12 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.command.Blocking;
 import io.meridian.router.budget.SharedBudget;
 
-/** The heap budget for blocked commands and the keys that they wait for. Safe for any thread. */
+/**
+ * The heap budget for blocked commands and the keys that they wait for. Safe for any thread.
+ *
+ * <p>Limit (clients): Blocked commands | One per connection; 1/{Serving.REQUEST_BUDGET_DIVISOR * 2} of the heap per
+ * node, counting all arguments | Refused
+ */
 public final class BlockingBudget {
     /** The estimated heap size of a key's watch and queue, excluding the key itself. */
     private static final int KEY_BYTES = 800;

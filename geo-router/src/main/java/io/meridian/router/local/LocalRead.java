@@ -218,7 +218,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
 
     /** The query as it is queued for a long-read thread now. */
     private Query charged() {
-        long queuedNanos = longReads.environment().nanos();
+        long queuedNanos = longReads.environment().clock().nanos();
         return keys -> longReads.isOverdue(database, queuedNanos) ? ScriptBudget.EXHAUSTED : runLong(keys);
     }
 

@@ -41,7 +41,10 @@ public final class LongReads {
     public static final long DEADLINE_MILLIS = 60_000;
 
     static final int THREADS = 2;
-    /** The maximum number of queued queries per database and group. */
+    /**
+     * Limit (waiting): Long reads waiting for a thread | {WAITING_MAX} per database and group; databases are served
+     * round-robin | Retried for {DEADLINE_MILLIS}
+     */
     static final int WAITING_MAX = 100;
 
     /** How often queued queries check their budget, which is restored as soon as the other databases are idle. */
@@ -70,13 +73,9 @@ public final class LongReads {
 
     private record Queued(int database, boolean isCharged, Runnable query, long sinceNanos) {}
 
-    public LongReads() {
-        this(Environment.SYSTEM);
-    }
-
     public LongReads(Environment environment) {
         this.environment = environment;
-        this.budgets = new TimeBudgets(environment::nanos);
+        this.budgets = new TimeBudgets(environment.clock()::nanos);
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -113,7 +112,8 @@ public final class LongReads {
         if (queries.size() >= WAITING_MAX + THREADS - running.size()) {
             throw new RejectedExecutionException("too many long queries are queued");
         }
-        queries.add(new Queued(database, !group.equals(NO_GROUP), query, environment.nanos()));
+        queries.add(new Queued(
+                database, !group.equals(NO_GROUP), query, environment.clock().nanos()));
         notifyAll();
         if (workers < THREADS) {
             threads.execute(this::work);
@@ -139,7 +139,7 @@ public final class LongReads {
     /** Whether a query that was queued at this time must be refused, because its database is still in debt. */
     boolean isOverdue(int database, long sinceNanos) {
         return budgets.hasCredits(database)
-                && environment.nanos() - sinceNanos > TimeBudgets.WAIT_NANOS_MAX
+                && environment.clock().nanos() - sinceNanos > TimeBudgets.WAIT_NANOS_MAX
                 && budgets.waitNanos(database) > 0;
     }
 

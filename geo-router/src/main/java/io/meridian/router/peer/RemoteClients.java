@@ -28,10 +28,18 @@ public final class RemoteClients {
     /** A node that has not answered by then counts as unreachable. */
     private static final long TIMEOUT_MILLIS = 2_000;
 
-    /** The limit on concurrent commands per database. Further ones queue, at most one per connection. */
+    /**
+     * Limit (pubsub): {@code CLIENT LIST}, {@code KILL} and {@code UNBLOCK} waiting for other nodes | {RUNNING_MAX} per
+     * database and node, {TIMEOUT_MILLIS} each | Further ones queue; a node that does not answer is left out
+     *
+     * <p>At most one command per connection queues.
+     */
     static final int RUNNING_MAX = 16;
 
-    /** The limit on one database's unacknowledged invalidation bytes. */
+    /**
+     * Limit (pubsub): Invalidations queued for other nodes ({@code REDIRECT}) | {INVALIDATION_BYTES_MAX} per database |
+     * The tracking client is disconnected
+     */
     static final long INVALIDATION_BYTES_MAX = 16L << 20;
 
     /** The estimated heap overhead of a request. */

@@ -24,6 +24,15 @@ public final class BufferBudget {
      */
     private static final long BYTES_MAX = 8L << 20;
 
+    /**
+     * Limit (waiting): Writes of one event loop to one group | {COMMANDS_MAX} commands and {BYTES_MAX}; twice that for
+     * databases that hold little. [Less](../concepts/isolation.md#queues) for one database with credits | Backpressure:
+     * its sockets are not read
+     *
+     * <p>Limit (waiting): Waiting reads of one event loop in one group, including read-only transactions |
+     * {COMMANDS_MAX}, and {BYTES_MAX} of arguments; the last read may exceed it | Sessions accept no further read that
+     * would wait
+     */
     private static final int COMMANDS_MAX = 65_536;
 
     /** A database that holds less than the limits divided by this is admitted up to twice the limits. */

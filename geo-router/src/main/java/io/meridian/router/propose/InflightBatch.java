@@ -76,8 +76,14 @@ final class InflightBatch {
         this.answerDueNanos = deadlineNanos;
     }
 
-    /** A later epoch may have run a replay of a signed request, because it lacks the record of its signature. */
+    /**
+     * Writes that one epoch may have applied never go to another, because {@code admin replay-lost} would apply them
+     * again. Nor does a signed request: another epoch lacks the record of its signature, and may have run a copy.
+     */
     boolean mayBeSentIn(long epoch) {
+        if (maybeApplied && batch.writes() > 0) {
+            return epoch == batch.epoch();
+        }
         return epoch == firstEpoch || !batch.hasSigned();
     }
 

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Batches are sent as they fill, with several in flight. After a failure, nothing more is sent until every batch in
  * flight has returned. Then all unanswered batches are resent in order, with a higher attempt number. The group rejects
  * late batches of an older attempt, and answers duplicates from its deduplication table (Raft dissertation §6.3). Each
- * batch is therefore applied at most once, and each database's commands in order.
+ * batch is therefore applied at most once, and each database's commands in order. A failover loses part of that table,
+ * so it ends the retries of the writes whose outcome is unknown.
  *
  * <p>Confined to the event loop.
  */
@@ -271,8 +272,7 @@ public final class ProposalBuffer {
     private void send(InflightBatch batch) {
         long epoch = route.epoch();
         if (!batch.mayBeSentIn(epoch)) {
-            batch.reason = "the group has failed over";
-            expire(batch);
+            fail();
             return;
         }
         String target = route.leader().orElse("");
@@ -514,6 +514,7 @@ public final class ProposalBuffer {
         }
         long now = context.nanos();
         expireOverdue(now);
+        expireFailedOver();
         isRecovering = false;
         attempt++;
         for (InflightBatch batch : List.copyOf(batches)) {
@@ -556,6 +557,16 @@ public final class ProposalBuffer {
                 if (batch.inFlight && !batch.maybeApplied && now - batch.answerDueNanos < 0) {
                     return;
                 }
+                expire(batch);
+            }
+        }
+    }
+
+    /** Fails the batches that may not be sent in the group's current epoch. None may be in flight. */
+    private void expireFailedOver() {
+        for (InflightBatch batch : List.copyOf(batches)) {
+            if (!batch.isAnswered && !batch.mayBeSentIn(route.epoch())) {
+                batch.reason = "the group has failed over";
                 expire(batch);
             }
         }

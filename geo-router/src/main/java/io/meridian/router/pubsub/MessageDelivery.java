@@ -37,6 +37,11 @@ final class MessageDelivery {
     /** The pause between two slices of a created database. */
     private static final long CREATED_PAUSE_MILLIS = 1;
 
+    /**
+     * Limit (pubsub): Messages waiting to be matched against patterns | {BACKLOG_BYTES_MAX} per event loop,
+     * {BACKLOG_BYTES_MAX / SharedBudget.SHARES} of it per created database | The database's subscribers are
+     * disconnected
+     */
     private static final long BACKLOG_BYTES_MAX = 64L << 20;
 
     private final Loop loop;

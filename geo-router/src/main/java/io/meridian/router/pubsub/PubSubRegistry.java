@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node-wide registry of subscriptions, with the subscriber count of each. Messages are delivered by each event
  * loop's {@link Subscribers}. Safe for any thread.
+ *
+ * <p>Limit (clients): Subscriptions, per node | 1/{Serving.REQUEST_BUDGET_DIVISOR * 2} of the heap | Refused
  */
 public final class PubSubRegistry {
     /** The estimated heap size of a subscription, excluding its name and its compiled pattern. */

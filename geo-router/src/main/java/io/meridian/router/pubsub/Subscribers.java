@@ -28,7 +28,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Subscribers {
     private static final Logger LOG = LoggerFactory.getLogger(Subscribers.class);
-    /** The limit on message bytes queued for the loop. With more, subscribers would fall permanently behind. */
+    /**
+     * Limit (pubsub): Messages and changes waiting for an event loop | {WAITING_BYTES_MAX} | In the databases that
+     * filled it, tracking clients get a full invalidation, and all subscribers are disconnected
+     *
+     * <p>With more, subscribers would fall permanently behind.
+     */
     private static final long WAITING_BYTES_MAX = 64L << 20;
 
     private static final int OVERHEAD_BYTES = 128;

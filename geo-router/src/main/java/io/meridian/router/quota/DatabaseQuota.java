@@ -12,7 +12,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Enforces a database's {@link Quota} on this node. Safe for any thread. */
+/**
+ * Enforces a database's {@link Quota} on this node. Safe for any thread.
+ *
+ * <p>Limit (commands): Commands throttled by {@code commands-per-second} | One second's quota per database | Refused
+ */
 public final class DatabaseQuota {
     /** The result of {@link #reserve} for a command that would have to wait too long. */
     static final long REJECTED = -1;

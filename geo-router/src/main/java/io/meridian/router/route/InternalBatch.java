@@ -7,11 +7,18 @@ import java.util.List;
 /** Sends a batch of the node's own writes to a group's presumed leader, once. Subclasses receive the answer. */
 public abstract class InternalBatch extends LeaderRequest implements Peers.ForwardCompletion {
     private final GroupRoute route;
+    private final long epoch;
     private volatile CommandBatch.Outcome outcome = CommandBatch.Outcome.UNKNOWN;
 
     public InternalBatch(GroupRoute route) {
         super(route.leader().orElse(""));
         this.route = route;
+        this.epoch = route.epoch();
+    }
+
+    /** The only epoch of the group in which the batch can be applied. */
+    final long epoch() {
+        return epoch;
     }
 
     /**
@@ -22,7 +29,7 @@ public abstract class InternalBatch extends LeaderRequest implements Peers.Forwa
      */
     public final void send(Peers peers, CommandBatch batch, int attempt) {
         batch.attempt(attempt);
-        batch.epoch(route.epoch());
+        batch.epoch(epoch);
         batch.ackedBelow(batch.sequence());
         if (node().isEmpty()) {
             failed(CommandBatch.Outcome.NOT_APPLIED, "it has no leader");

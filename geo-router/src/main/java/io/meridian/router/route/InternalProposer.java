@@ -8,6 +8,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.common.NodeContext;
 import io.meridian.rpc.Broadcast;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -52,6 +53,11 @@ public final class InternalProposer {
         this.origin = context.nextOrigin();
     }
 
+    /** The node's clock. */
+    public NodeClock clock() {
+        return context.environment().clock();
+    }
+
     /** Creates a reader for the node's own queries to the same groups. */
     public InternalReader newReader() {
         return new InternalReader(context, routeTable, peers);
@@ -60,8 +66,8 @@ public final class InternalProposer {
     /**
      * Has the group's leader apply a write, whichever node that is.
      *
-     * @throws TimeoutException after the request timeout, with the last reason that a node gave; the write may have
-     *     been applied, or may still be
+     * @throws TimeoutException after the request timeout, with the last reason that a node gave, or after a failover;
+     *     the write may have been applied, or may still be
      */
     public Result run(String group, int database, Args line) throws InterruptedException, TimeoutException {
         return run(group, database, List.of(line));
@@ -119,8 +125,14 @@ public final class InternalProposer {
         long startNanos = context.nanos();
         beginBatch();
         boolean mayBeApplied = false;
+        long sentEpoch = 0;
         while (true) {
             Attempt answer = new Attempt(route);
+            if (mayBeApplied && answer.epoch() != sentEpoch) {
+                // The old voters may have the batch among their lost writes.
+                throw new TimeoutException("group " + group + " has failed over before its leader answered");
+            }
+            sentEpoch = answer.epoch();
             CommandBatch batch = new CommandBatch(origin, sequence);
             writes.accept(batch);
             answer.send(peers, batch, ++attempt);
@@ -134,7 +146,9 @@ public final class InternalProposer {
                 String message = "group " + group + " accepts no command: " + answer.reason;
                 throw mayBeApplied ? new TimeoutException(message) : new NotAppliedException(message);
             }
-            context.environment().sleep(RETRY_MILLIS); // no event signals the end of an election or of an overload
+            context.environment()
+                    .clock()
+                    .sleep(RETRY_MILLIS); // no event signals the end of an election or of an overload
         }
     }
 
@@ -197,15 +211,14 @@ public final class InternalProposer {
             if (own.isOnDisk(entry.index())) {
                 return true;
             }
-            context.environment().sleep(RETRY_MILLIS); // a replica has no event for a log sync
+            context.environment().clock().sleep(RETRY_MILLIS); // a replica has no event for a log sync
         }
         return false;
     }
 
     private Set<String> await(Collection<String> nodes, Layout.Fence entry, boolean isOnDisk)
             throws InterruptedException {
-        Peers.AwaitedEntry awaited =
-                new Peers.AwaitedEntry(entry.group(), entry.incarnation(), entry.epoch(), entry.index(), isOnDisk);
+        Peers.AwaitedEntry awaited = new Peers.AwaitedEntry(entry, isOnDisk);
         Map<String, Boolean> answers = Broadcast.send(nodes, node -> hasApplied(node, awaited))
                 .await(Duration.ofMillis(context.requestTimeoutMillis()))
                 .replies();
@@ -222,7 +235,6 @@ public final class InternalProposer {
 
     private static final class Attempt extends InternalBatch {
         private final GroupRoute route;
-        private final long epoch;
         final CountDownLatch ended = new CountDownLatch(1);
         volatile @Nullable Applied done;
         volatile String reason = "its leader does not answer";
@@ -230,12 +242,11 @@ public final class InternalProposer {
         Attempt(GroupRoute route) {
             super(route);
             this.route = route;
-            this.epoch = route.epoch();
         }
 
         @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isDuplicate) {
-            done = new Applied(List.of(replies), new Layout.Fence(route.name(), incarnation, index, epoch));
+            done = new Applied(List.of(replies), new Layout.Fence(route.name(), incarnation, index, epoch()));
             ended.countDown();
         }
 

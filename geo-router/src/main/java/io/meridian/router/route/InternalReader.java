@@ -39,7 +39,7 @@ public final class InternalReader {
     }
 
     void pause(long millis) throws InterruptedException {
-        context.environment().sleep(millis);
+        context.environment().clock().sleep(millis);
     }
 
     /** The topology that the routes follow. */
@@ -104,13 +104,15 @@ public final class InternalReader {
     }
 
     /** Asks a node, which may be this one, whether its replica has applied an entry and synced it to disk. */
-    CompletableFuture<Boolean> hasOnDisk(String node, Layout.Fence fence, Duration timeout) {
-        Peers.AwaitedEntry entry =
-                new Peers.AwaitedEntry(fence.group(), fence.incarnation(), fence.epoch(), fence.index(), true);
+    CompletableFuture<Boolean> hasOnDisk(String node, Layout.Fence entry, Duration timeout) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         Replica own = route(entry.group()).map(GroupRoute::localReplica).orElse(null);
         if (!node.equals(context.self())) {
-            peers.whenApplied(node, entry, () -> answer.complete(true), () -> answer.complete(false));
+            peers.whenApplied(
+                    node,
+                    new Peers.AwaitedEntry(entry, true),
+                    () -> answer.complete(true),
+                    () -> answer.complete(false));
         } else if (own == null) {
             answer.complete(false);
         } else {

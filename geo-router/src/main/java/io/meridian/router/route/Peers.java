@@ -8,6 +8,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.placement.Layout;
 import io.meridian.proto.FeedRequest;
 import io.meridian.proto.FeedUpdate;
 import io.meridian.proto.NodeRequest;
@@ -75,16 +76,13 @@ public interface Peers {
     /**
      * An entry that another node is asked about.
      *
-     * @param incarnation the index's incarnation, or 0 if unknown; a replica of another incarnation has not applied
-     *     the entry
-     * @param epoch the index's epoch; a replica in another epoch may have a different entry at that index
+     * @param position its incarnation is 0 if unknown. A replica of another incarnation or epoch has not applied it
      * @param isOnDisk whether the entry must also be synced to that node's disk
      * @param recordsOf the database for which {@link Replica#hasRecords} must hold too, if any
      */
-    record AwaitedEntry(
-            String group, long incarnation, long epoch, long index, boolean isOnDisk, OptionalInt recordsOf) {
-        public AwaitedEntry(String group, long incarnation, long epoch, long index, boolean isOnDisk) {
-            this(group, incarnation, epoch, index, isOnDisk, OptionalInt.empty());
+    record AwaitedEntry(Layout.Fence position, boolean isOnDisk, OptionalInt recordsOf) {
+        public AwaitedEntry(Layout.Fence position, boolean isOnDisk) {
+            this(position, isOnDisk, OptionalInt.empty());
         }
     }
 

@@ -187,9 +187,13 @@ public final class Routing {
 
     /**
      * Rejects commands for a group that a failover or a restore has rolled back to before the keys arrived. It would
-     * accept any write, although the keys are about to fall back to another group.
+     * accept any write, although the keys are about to fall back to another group. The same holds for a source that may
+     * have lost its fence.
      */
     private void requireArrived(RoutedLayout now, GroupRoute route) {
+        if (context.topology().holdsSource(clientState.databaseId(), route.name())) {
+            throw new CommandException(Errors.KEYS_MOVING);
+        }
         if (isUnknown(route)
                 ? !now.isKnownLocally(route) && !isArrivalRecorded(now, route)
                 : mayHaveMissedMove(now, route)) {

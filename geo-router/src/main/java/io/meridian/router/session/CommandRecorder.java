@@ -66,7 +66,9 @@ public final class CommandRecorder {
 
     /** Wraps the sink of a command that is about to run, if the audit log, a trace or a sample needs its reply. */
     public ReplySink observed(Spec command, Args line, ReplySink sink) {
-        ReplySink timed = quota.traffic().activity().timed(command, sink, context.environment());
+        ReplySink timed = quota.traffic()
+                .activity()
+                .timed(command, sink, context.environment().clock());
         ReplySink audited = command.has(Flag.AUDITED) ? audit().recording(command, line, timed) : timed;
         return traces == null ? audited : traces.sampling(command, audited);
     }

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One session's authentication state: its user, permissions and database. Confined to the event loop. */
 public final class Login implements Session.Authentication, Multi.Guard {
-    /** How long a login is held while this node looks up its database. */
+    /** Limit (clients): Login that waits for its database to be looked up | {LOOKUP_MILLIS_MAX} | {@code LOADING} */
     public static final long LOOKUP_MILLIS_MAX = 4_000;
 
     private static final String TOP_LEVEL = "toplevel";

@@ -20,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Attaches the SCRAM keys of its passwords to a session's ACL SETUSER. Deriving them takes too long for the event loop,
  * so the command waits. Confined to the event loop.
+ *
+ * <p>Limit (kafka): Derivations of SCRAM keys for {@code ACL SETUSER} | One at a time per node; databases take turns |
+ * The command waits
  */
 public final class NewPasswords {
     private static final int USER = 2;

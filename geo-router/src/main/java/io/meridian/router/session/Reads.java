@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides where each of a session's reads runs, and records what it saw. Confined to the event loop. */
 public final class Reads {
-    /** The maximum number of pending reads per session. Beyond it, the next command waits. */
+    /**
+     * Limit (waiting): Waiting reads of one session | {PENDING_MAX}, of which one long read | The session accepts no
+     * further command
+     */
     private static final int PENDING_MAX = 1024;
     /** The initial limit on pending reads, while the size of their replies is still unknown. */
     private static final int PENDING_INITIAL = 16;

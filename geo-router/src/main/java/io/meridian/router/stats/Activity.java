@@ -4,8 +4,8 @@ package io.meridian.router.stats;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
-import io.meridian.router.common.Environment;
 import io.meridian.router.common.ReplySink;
+import io.meridian.time.NodeClock;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +83,7 @@ public final class Activity {
     }
 
     /** Wraps the sink of a command that is about to run, if it is to be timed. EXEC counts as a write. */
-    public ReplySink timed(Spec command, ReplySink sink, Environment clock) {
+    public ReplySink timed(Spec command, ReplySink sink, NodeClock clock) {
         Sampler sampler = command.has(Flag.READONLY) ? reads : writes;
         boolean isTimed = command.has(Flag.READONLY) || command.has(Flag.WRITE) || command.has(Flag.ENDS_TRANSACTION);
         int weight = isTimed && !command.has(Flag.BLOCKING) ? sampler.nextWeight() : 0;

@@ -34,15 +34,11 @@ public final class Counters {
     private final HotKeyLog hotKeys;
 
     /** Creates counters for a node without an audit log or trace export. */
-    public Counters(CommandTable commands) {
-        this(commands, Audit.NONE, Optional.empty());
+    public Counters(CommandTable commands, Environment environment) {
+        this(commands, Audit.NONE, Optional.empty(), environment);
     }
 
     /** @param commands the node's command table */
-    public Counters(CommandTable commands, Audit audit, Optional<Tracer> tracer) {
-        this(commands, audit, tracer, Environment.SYSTEM);
-    }
-
     public Counters(CommandTable commands, Audit audit, Optional<Tracer> tracer, Environment environment) {
         this.hotKeys = new HotKeyLog(environment);
         this.audit = audit;

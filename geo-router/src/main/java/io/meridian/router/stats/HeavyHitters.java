@@ -16,6 +16,14 @@ import java.util.Map;
  * survives, with an underestimated total (Misra and Gries, "Finding repeated elements", 1982). Not thread-safe.
  */
 public final class HeavyHitters {
+    /**
+     * Limit (diagnostics): {@code HOTKEYS}: tracked keys | Two tables of {KEYS_MAX} keys of up to {KEY_BYTES_MAX}, per
+     * database | The least used are dropped
+     */
+    private static final int KEYS_MAX = 4_096;
+
+    private static final int KEY_BYTES_MAX = 4_096;
+
     private final int keysMax;
     private final int keyBytesMax;
     private final Map<Bytes, Long> shares = new HashMap<>();
@@ -24,7 +32,7 @@ public final class HeavyHitters {
 
     /** Creates a table of at most 16 MiB. */
     HeavyHitters() {
-        this(4_096, 4_096);
+        this(KEYS_MAX, KEY_BYTES_MAX);
     }
 
     /** @param keyBytesMax longer keys are ignored */

@@ -30,7 +30,12 @@ import org.jspecify.annotations.Nullable;
  * {@link TrafficSample}. Safe for any thread.
  */
 public final class Monitors {
-    /** The limit on bytes queued for a monitor's event loop. With more, the monitor would fall permanently behind. */
+    /**
+     * Limit (diagnostics): {@code MONITOR} lines waiting for an event loop | {WAITING_BYTES_MAX} per client | It is
+     * disconnected
+     *
+     * <p>With more, the monitor would fall permanently behind.
+     */
     private static final long WAITING_BYTES_MAX = 16L << 20;
 
     /** The maximum number of argument bytes in one line. */

@@ -24,6 +24,10 @@ public final class SlowLog {
     /** Redis' default threshold and length. They always apply to managed databases. */
     public static final long DEFAULT_MICROS = 10_000;
 
+    /**
+     * Limit (diagnostics): {@code SLOWLOG} entries | {@code slowlog-max-len} per database ({DEFAULT_LENGTH} for a
+     * managed one), {COMMANDS_MAX} in total | The oldest are dropped
+     */
     public static final long DEFAULT_LENGTH = 128;
 
     /**

@@ -62,14 +62,14 @@ public final class TrafficSample {
     /** Samples a node's commands for the given time, blocking meanwhile. */
     public static Result take(Monitors monitors, Environment environment, Duration time) throws InterruptedException {
         TrafficSample sample = new TrafficSample(environment);
-        long startNanos = environment.nanos();
+        long startNanos = environment.clock().nanos();
         monitors.add(sample);
         try {
-            environment.sleep(time.toMillis()); // the sampling period
+            environment.clock().sleep(time.toMillis()); // the sampling period
         } finally {
             monitors.remove(sample);
         }
-        return sample.result(ONE_IN * 1e9 / (environment.nanos() - startNanos));
+        return sample.result(ONE_IN * 1e9 / (environment.clock().nanos() - startNanos));
     }
 
     public static Optional<Heavy<Client>> largestClient(List<ClientState> rows) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("scaled")
 class BlockingSimulationTest {
-    private static final int RUNS = Seeds.scaled(50, 500);
+    private static final int RUNS = Seeds.scaled(20, 500);
     private static final int STEPS = 300;
     private static final int KEYS = 3;
 

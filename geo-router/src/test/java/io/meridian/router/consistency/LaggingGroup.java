@@ -142,7 +142,7 @@ final class LaggingGroup {
                 time.after(LATENCY_NANOS, () -> {
                     var _ = node(node)
                             .whenApplied(
-                                    entry.index(),
+                                    entry.position().index(),
                                     WAIT_MILLIS_MAX,
                                     isApplied -> time.after(LATENCY_NANOS, isApplied ? arrived : unknown));
                 });

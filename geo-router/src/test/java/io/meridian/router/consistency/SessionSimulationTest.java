@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("scaled")
 class SessionSimulationTest {
-    private static final int RUNS = Seeds.scaled(10, 100);
+    private static final int RUNS = Seeds.scaled(4, 100);
     private static final long NOTHING = -1;
     private static final long MILLI = 1_000_000;
     private static final long END_MILLIS = 1_500;

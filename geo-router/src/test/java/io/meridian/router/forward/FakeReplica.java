@@ -8,12 +8,12 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.notify.Effects;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Answers every write with OK and every read with a fixed reply, and records the batches that it receives. */
@@ -49,13 +49,8 @@ final class FakeReplica implements Replica {
 
     /** Waits until this many batches have been submitted. */
     void awaitSubmitted(int count) {
-        long deadline = System.nanoTime() + 30_000_000_000L;
-        while (submitted.size() < count) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(submitted.size() + " batches arrived, not " + count);
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(
+                () -> count + " batches, of which " + submitted.size() + " arrived", () -> submitted.size() >= count);
     }
 
     @Override

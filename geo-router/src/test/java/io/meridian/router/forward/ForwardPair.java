@@ -15,10 +15,13 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.Batches;
+import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.route.Peers;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,7 +90,7 @@ final class ForwardPair implements AutoCloseable {
                         replyBytesMax,
                         60_000,
                         action -> readers.execute(action),
-                        new LongReads(),
+                        new LongReads(Environment.of(NodeClock.ofSystem())),
                         new BlockedClients(System::nanoTime, 1 << 24)))
                 .build()
                 .start();
@@ -95,7 +98,7 @@ final class ForwardPair implements AutoCloseable {
                 .usePlaintext()
                 .maxInboundMessageSize(ForwardClient.MESSAGE_BYTES_MAX)
                 .build();
-        client = new ForwardClient(_ -> channel, 60_000, timer);
+        client = new ForwardClient(_ -> channel, 60_000, timer, Environment.of(NodeClock.ofSystem()));
     }
 
     /** A batch's outcome: its replies, or "NOT_APPLIED reason". */
@@ -208,7 +211,7 @@ final class ForwardPair implements AutoCloseable {
     }
 
     CompletableFuture<Boolean> whenApplied(long incarnation, long epoch, long index) {
-        return ask(new Peers.AwaitedEntry(GROUP, incarnation, epoch, index, false));
+        return ask(new Peers.AwaitedEntry(new Layout.Fence(GROUP, incarnation, index, epoch), false));
     }
 
     private CompletableFuture<Boolean> ask(Peers.AwaitedEntry entry) {
@@ -220,11 +223,12 @@ final class ForwardPair implements AutoCloseable {
 
     /** Whether the other node says that it has the index on its disk. */
     CompletableFuture<Boolean> whenOnDisk(long index) {
-        return ask(new Peers.AwaitedEntry(GROUP, 0, replica.epoch(), index, true));
+        return ask(new Peers.AwaitedEntry(new Layout.Fence(GROUP, 0, index, replica.epoch()), true));
     }
 
     CompletableFuture<Boolean> whenOnDiskWithRecordsOf(int database) {
-        return ask(new Peers.AwaitedEntry(GROUP, 0, replica.epoch(), 0, true, OptionalInt.of(database)));
+        return ask(
+                new Peers.AwaitedEntry(new Layout.Fence(GROUP, 0, 0, replica.epoch()), true, OptionalInt.of(database)));
     }
 
     /** Stops the other node. */

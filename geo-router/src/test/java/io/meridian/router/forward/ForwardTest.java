@@ -10,8 +10,10 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.testing.Batches;
+import io.meridian.router.common.Environment;
 import io.meridian.router.forward.ForwardPair.Result;
 import io.meridian.router.route.Peers;
+import io.meridian.time.NodeClock;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests from one node to another, over real gRPC streams. */
@@ -63,13 +66,15 @@ class ForwardTest {
 
     /** The kernel of a hanging process still accepts connections. */
     @Test
+    @Tag("long")
     void requestsToASilentNodeFail() throws Exception {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", silent.getLocalPort())
                     .usePlaintext()
                     .build();
-            try (ForwardClient client = new ForwardClient(_ -> channel, 600_000, timer)) {
+            try (ForwardClient client =
+                    new ForwardClient(_ -> channel, 600_000, timer, Environment.of(NodeClock.ofSystem()))) {
                 CompletableFuture<String> result = new CompletableFuture<>();
                 client.submit("us-1", "us/0", ForwardPair.write(1, 0), List.of(), new Peers.ForwardCompletion() {
                     @Override
@@ -361,6 +366,7 @@ class ForwardTest {
     }
 
     @Test
+    @Tag("long")
     void manyLargeRepliesAllArrive() throws Exception {
         try (ForwardPair pair = new ForwardPair()) {
             pair.replica.valueOf(1 << 20);

@@ -9,10 +9,13 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.meridian.engine.Args;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.placement.Layout;
+import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.route.Peers;
 import io.meridian.router.testing.EngineReplica;
+import io.meridian.time.NodeClock;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -35,7 +38,7 @@ final class ForwardedBlockingTest {
                         1 << 20,
                         1_000,
                         Runnable::run,
-                        new LongReads(),
+                        new LongReads(Environment.of(NodeClock.ofSystem())),
                         new BlockedClients(System::nanoTime, 1 << 24)))
                 .build()
                 .start();
@@ -43,7 +46,8 @@ final class ForwardedBlockingTest {
                 .usePlaintext()
                 .build();
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-                ForwardClient client = new ForwardClient(_ -> channel, 60_000, timer)) {
+                ForwardClient client =
+                        new ForwardClient(_ -> channel, 60_000, timer, Environment.of(NodeClock.ofSystem()))) {
             Runnable first = block(client);
             awaitOtherNode(client);
             assertThat(replica.watching()).isPositive();
@@ -68,7 +72,7 @@ final class ForwardedBlockingTest {
         CompletableFuture<Boolean> behind = new CompletableFuture<>();
         client.whenApplied(
                 "us-1",
-                new Peers.AwaitedEntry("us/0", 0, 0, 0, false),
+                new Peers.AwaitedEntry(new Layout.Fence("us/0", 0, 0, 0), false),
                 () -> behind.complete(true),
                 () -> behind.complete(false));
         assertThat(behind.get(30, TimeUnit.SECONDS)).isTrue();

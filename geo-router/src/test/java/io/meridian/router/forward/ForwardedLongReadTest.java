@@ -16,10 +16,12 @@ import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.route.Peers;
 import io.meridian.router.testing.EngineReplica;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,14 +61,14 @@ class ForwardedLongReadTest {
                         1 << 20,
                         60_000,
                         handlers,
-                        new LongReads(),
+                        new LongReads(Environment.of(NodeClock.ofSystem())),
                         new BlockedClients(System::nanoTime, 1 << 24)))
                 .build()
                 .start();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
                 .usePlaintext()
                 .build();
-        client = new ForwardClient(_ -> channel, 60_000, timer);
+        client = new ForwardClient(_ -> channel, 60_000, timer, Environment.of(NodeClock.ofSystem()));
     }
 
     /** Adds {@code LOOK}, which is expensive, blocks until the other requests are answered, and returns its thread. */
@@ -81,7 +83,7 @@ class ForwardedLongReadTest {
                 throw new IllegalStateException(e);
             }
         }));
-        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values());
+        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values(), AllCommands.PARTS);
     }
 
     @AfterEach

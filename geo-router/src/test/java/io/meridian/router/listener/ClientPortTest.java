@@ -4,7 +4,9 @@ package io.meridian.router.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.family.AllCommands;
+import io.meridian.router.common.Environment;
 import io.meridian.router.stats.Counters;
+import io.meridian.time.NodeClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -35,8 +37,9 @@ final class ClientPortTest {
                         ClientTls.NONE,
                         Proxies.NONE,
                         () -> 10,
-                        new Counters(AllCommands.TABLE),
-                        protocol);
+                        new Counters(AllCommands.TABLE, Environment.of(NodeClock.ofSystem())),
+                        protocol,
+                        NodeClock.ofSystem());
                 Socket _ =
                         new Socket(port.address().getAddress(), port.address().getPort())) {
             assertThat(accepted.get().config().getOption(ChannelOption.SO_KEEPALIVE))

@@ -8,13 +8,14 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Environment;
 import io.meridian.router.testing.EngineReplica;
+import io.meridian.time.NodeClock;
 import org.junit.jupiter.api.Test;
 
 final class CheckedQueryTest {
     /** A replica lets only a short query read the clock lazily, because writes may wait for a long one. */
     @Test
     void onlyAnAbortableQueryReportsItselfAsShort() {
-        CheckedQuery checked = new CheckedQuery(Environment.SYSTEM);
+        CheckedQuery checked = new CheckedQuery(Environment.of(NodeClock.ofSystem()));
         Query reportsIsShort = _ -> new Reply.Truth(checked.isShort());
         try (EngineReplica replica = new EngineReplica("us/0", "us-1")) {
             assertThat(checked.runShort(replica, 0, 0, reportsIsShort, Consistency.EVENTUAL))

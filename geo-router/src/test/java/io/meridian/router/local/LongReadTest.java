@@ -66,7 +66,7 @@ class LongReadTest {
             keys.chargeWork(6_000);
             return Reply.Bulk.of(Thread.currentThread().getName());
         }));
-        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values());
+        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values(), AllCommands.PARTS);
     }
 
     @AfterEach

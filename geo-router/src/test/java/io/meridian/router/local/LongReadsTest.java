@@ -3,6 +3,8 @@ package io.meridian.router.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.router.common.Environment;
+import io.meridian.time.NodeClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LongReadsTest {
     @Test
     void unchargedWorkOfOneDatabaseLeavesAThreadForItsNeighbours() throws Exception {
-        LongReads longReads = new LongReads();
+        LongReads longReads = new LongReads(Environment.of(NodeClock.ofSystem()));
         CompletableFuture<Integer> release = new CompletableFuture<>();
         CompletableFuture<Integer> first = longReads.supply(1, release::join);
         CompletableFuture<Integer> second = longReads.supply(1, release::join);

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -139,6 +140,7 @@ class BufferBudgetTest extends RemoteLeaderFixture {
     /** Each command takes many times its wire size on the heap. */
     @ParameterizedTest
     @ValueSource(strings = {"GET k", "DEL k"})
+    @Tag("long")
     void transactionsOfManyShortCommandsCountWithTheirHeapSize(String command) {
         replica.follow("home");
         List<Reader> readers = readers(20);

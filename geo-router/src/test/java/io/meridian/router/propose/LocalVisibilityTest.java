@@ -8,9 +8,8 @@ import io.meridian.metadata.Topology;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.RemoteLeaderFixture;
 import io.meridian.router.testing.Topologies;
+import io.meridian.testkit.Await;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -163,12 +162,10 @@ class LocalVisibilityTest extends RemoteLeaderFixture {
 
     /** Runs the event loop until another thread has done its part. */
     private void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(deadlineNanos - System.nanoTime()).isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        Await.until("another thread", () -> {
             time.settle();
-        }
+            return condition.getAsBoolean();
+        });
     }
 
     private void revoke(String lines, Reply answer) {

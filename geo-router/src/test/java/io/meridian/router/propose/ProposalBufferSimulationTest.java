@@ -62,7 +62,7 @@ class ProposalBufferSimulationTest {
     @Test
     void sameSeedReplaysTheSameRun() {
         long first = new Random().nextLong();
-        for (long seed = first; seed < first + 20; seed++) {
+        for (long seed = first; seed < first + Seeds.scaled(4, 20); seed++) {
             Run once = new Run(seed);
             once.play();
             Run again = new Run(seed);

@@ -15,6 +15,7 @@ import io.meridian.router.Router;
 import io.meridian.router.RouterSession;
 import io.meridian.router.Routers;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.common.Environment;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.local.BlockedClients;
@@ -27,6 +28,7 @@ import io.meridian.router.testing.RouterHost;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.testing.Topologies;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,10 +51,10 @@ class ReadAfterWriteTest {
             new Credentials(new Catalog(List.of(), Optional.empty()), AllCommands.TABLE),
             peers,
             new RouterHost(),
-            new Counters(AllCommands.TABLE),
+            new Counters(AllCommands.TABLE, Environment.of(NodeClock.ofSystem())),
             SingleNode.tokens(),
             new BlockedClients(time::nanos, 1 << 24),
-            new LongReads(),
+            new LongReads(Environment.of(NodeClock.ofSystem())),
             time.environment(new AtomicLong(1)::getAndIncrement));
     private final LoopContext loopContext = router.loopContext(time.loop());
     private final RouterSession session = loopContext.open(Frontend.RESP, new SilentConnection());

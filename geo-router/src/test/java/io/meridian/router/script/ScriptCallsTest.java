@@ -14,10 +14,9 @@ import io.meridian.router.Routers;
 import io.meridian.router.stats.CommandStats;
 import io.meridian.router.testing.PushRecordingNode;
 import io.meridian.router.testing.PushRecordingNode.Client;
+import io.meridian.testkit.Await;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,13 +47,10 @@ final class ScriptCallsTest {
     }
 
     private void runUntil(BooleanSupplier isDone) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        for (node.time.settle(); !isDone.getAsBoolean(); node.time.settle()) {
-            assertThat(System.nanoTime() - deadline)
-                    .as("nanoseconds past the deadline")
-                    .isNegative();
-            LockSupport.parkNanos(100_000);
-        }
+        Await.until("the script's thread", () -> {
+            node.time.settle();
+            return isDone.getAsBoolean();
+        });
     }
 
     private CommandStats.Counts counts(String command) {

@@ -8,11 +8,13 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Topology;
 import io.meridian.router.Routers;
+import io.meridian.router.common.Environment;
 import io.meridian.router.consistency.LastRead;
 import io.meridian.router.local.LocalRead;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.testing.RemoteLeaderFixture;
 import io.meridian.router.testing.Topologies;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -218,7 +220,8 @@ class BoundedReadTest extends RemoteLeaderFixture {
     void localReadRejectsAReplicaThatIsStalerThanTheBound() {
         List<String> outcomes = new ArrayList<>();
         replica.staleness(BOUND);
-        LocalRead read = new LocalRead(new LongReads(), replica, 0, 0, _ -> Reply.ONE);
+        LocalRead read =
+                new LocalRead(new LongReads(Environment.of(NodeClock.ofSystem())), replica, 0, 0, _ -> Reply.ONE);
         LocalRead.Completion completion = new LocalRead.Completion() {
             @Override
             public void done(Reply reply, Replica.ReadPosition shown, long nanos) {

@@ -24,6 +24,7 @@ import io.meridian.router.testing.RemoteLeaderFixture;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.testing.Topologies;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -329,7 +330,7 @@ final class DiagnosticsTest {
         SlowLog log = router.counters().slowLog();
         log.slowerThanMicros(-1);
         log.eventMillis(20);
-        ClientState row = new ClientState(1, new SilentConnection(), Environment.SYSTEM);
+        ClientState row = new ClientState(1, new SilentConnection(), Environment.of(NodeClock.ofSystem()));
         Args line = Args.of("SORT", "l");
         for (int millis : List.of(30, 50, 40)) {
             log.add(0, spec("SORT"), line, millis * 1_000_000L, 100, row);

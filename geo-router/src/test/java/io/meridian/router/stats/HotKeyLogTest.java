@@ -11,6 +11,7 @@ import io.meridian.engine.command.HotKeys.Options;
 import io.meridian.engine.command.HotKeys.Share;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.router.common.Environment;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ class HotKeyLogTest {
     private static final Options BOTH = new Options(true, true, 2, 0, 1);
     private static final CpuTime BEFORE = new CpuTime(10, 5);
 
-    private final HotKeyLog log = new HotKeyLog(Environment.SYSTEM);
+    private final HotKeyLog log = new HotKeyLog(Environment.of(NodeClock.ofSystem()));
 
     private void ran(int database, long now, long micros, String... words) {
         Args line = Args.of(words);

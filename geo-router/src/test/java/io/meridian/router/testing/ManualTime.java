@@ -2,6 +2,9 @@
 package io.meridian.router.testing;
 
 import io.meridian.router.common.Environment;
+import io.meridian.time.NodeClock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
@@ -169,7 +172,9 @@ public final class ManualTime {
         return new ManualEnvironment(ids);
     }
 
-    private final class ManualEnvironment implements Environment {
+    private final class ManualEnvironment implements Environment, NodeClock.Waiter {
+        private final NodeClock clock = new NodeClock(
+                () -> nanos, () -> Instant.ofEpochMilli(START_EPOCH_MILLIS).plusNanos(nanos), this);
         private final LongSupplier ids;
         private final RandomGenerator random = new Random(1);
 
@@ -178,18 +183,13 @@ public final class ManualTime {
         }
 
         @Override
-        public long nanos() {
-            return nanos;
+        public NodeClock clock() {
+            return clock;
         }
 
         @Override
         public long stopwatchNanos() {
             return System.nanoTime();
-        }
-
-        @Override
-        public long epochMillis() {
-            return START_EPOCH_MILLIS + TimeUnit.NANOSECONDS.toMillis(nanos);
         }
 
         @Override
@@ -214,8 +214,13 @@ public final class ManualTime {
         }
 
         @Override
-        public void sleep(long millis) {
-            pass(millis);
+        public void sleep(Duration time) {
+            pass(time.toMillis());
+        }
+
+        @Override
+        public void park(long parkNanos) {
+            pass(Math.ceilDiv(parkNanos, TimeUnit.MILLISECONDS.toNanos(1)));
         }
     }
 }

@@ -35,6 +35,7 @@ public class NoPeers implements Peers {
 
     @Override
     public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
-        throw new IllegalStateException("no node " + node + " to ask for " + entry.group());
+        throw new IllegalStateException(
+                "no node " + node + " to ask for " + entry.position().group());
     }
 }

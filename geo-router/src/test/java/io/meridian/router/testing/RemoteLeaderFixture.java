@@ -16,8 +16,8 @@ import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Peers;
 import io.meridian.router.token.SessionToken;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A session on a node with a replica, and a remote leader whose answers the test supplies. */
@@ -27,11 +27,13 @@ public abstract class RemoteLeaderFixture {
 
     public final ManualTime time = new ManualTime();
     public final EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
-    public final List<LeaderRead> leaderReads = new CopyOnWriteArrayList<>();
+    public final List<LeaderRead> leaderReads = Collections.synchronizedList(new ArrayList<>());
     // The batches that the remote leader has received, for the test to answer.
     public final List<Peers.ForwardCompletion> written = new ArrayList<>();
     public long writtenEpoch;
     public boolean acceptsWrites;
+    // How writes fail while the leader accepts none.
+    public CommandBatch.Outcome writeOutcome = CommandBatch.Outcome.NOT_APPLIED;
     public final List<String> appliedRequests = new ArrayList<>();
     public final List<String> replies = new ArrayList<>();
     // Subclasses override only topology(), which reads none of their fields.
@@ -74,7 +76,7 @@ public abstract class RemoteLeaderFixture {
                 written.add(completion);
                 writtenEpoch = batch.epoch();
             } else {
-                completion.failed(CommandBatch.Outcome.NOT_APPLIED, "takes no writes");
+                completion.failed(writeOutcome, "takes no writes");
             }
         }
 
@@ -85,7 +87,7 @@ public abstract class RemoteLeaderFixture {
 
         @Override
         public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
-            appliedRequests.add(node + " " + entry.index());
+            appliedRequests.add(node + " " + entry.position().index());
             if (appliedRequests.size() < 3) {
                 unknown.run();
             } else {

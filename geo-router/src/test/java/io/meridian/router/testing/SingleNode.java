@@ -17,11 +17,13 @@ import io.meridian.router.Router;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.acl.SigningKeys;
 import io.meridian.router.audit.AuditEvent;
+import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.route.Peers;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.token.SessionTokens;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,25 +62,43 @@ public final class SingleNode implements AutoCloseable {
     }
 
     private SingleNode(Credentials credentials, int queueBytesMax, long requestBudgetBytes, CommandTable commands) {
+        this(credentials, queueBytesMax, requestBudgetBytes, commands, REQUEST_MILLIS);
+    }
+
+    private SingleNode(
+            Credentials credentials,
+            int queueBytesMax,
+            long requestBudgetBytes,
+            CommandTable commands,
+            long requestMillis) {
         this.replica = new EngineReplica("us/0", "us-1", commands);
         credentials.signed().enable(new SigningKeys(AccessToken.of("the-signing-secret"), "test"));
         this.router = new Router(
                 new Router.Settings(
-                        "us-1", REQUEST_MILLIS, REQUEST_MILLIS, KEY_BYTES_MAX, queueBytesMax, requestBudgetBytes),
+                        "us-1", requestMillis, requestMillis, KEY_BYTES_MAX, queueBytesMax, requestBudgetBytes),
                 Topologies.of("us us-1"),
                 Map.of("us/0", replica),
                 credentials,
                 new NoPeers(),
                 new RouterHost(commands),
-                new Counters(commands, this::audit, Optional.empty()),
+                new Counters(commands, this::audit, Optional.empty(), Environment.of(NodeClock.ofSystem())),
                 tokens(),
                 new BlockedClients(System::nanoTime, 1 << 24),
-                new LongReads());
+                new LongReads(Environment.of(NodeClock.ofSystem())),
+                Environment.of(NodeClock.ofSystem()));
     }
 
     /** Clients have to authenticate. */
     public static SingleNode locked() {
         return new SingleNode(Optional.empty(), QUEUE_BYTES_MAX, REQUEST_BUDGET_BYTES, AllCommands.TABLE);
+    }
+
+    /** A locked node whose group has no leader, and whose writes wait only briefly for one. */
+    public static SingleNode withoutLeader() {
+        SingleNode node = new SingleNode(
+                credentials(Optional.empty()), QUEUE_BYTES_MAX, REQUEST_BUDGET_BYTES, AllCommands.TABLE, 100);
+        node.replica.lead(false);
+        return node;
     }
 
     /** A quota on commands per second and on connections. */

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  * @param databases the names of the configured databases at that time, by id. The state has only the ids of those, but
  *     the records of managed ones
  * @param sleepers how many databases were asleep; their files are in a list of its own, see {@link SleeperFile}
- * @param segmentBytes the total length of its topics' segments, which are in another list; see {@link SharedSegments}
+ * @param segmentBytes the total length of its topics' segments, which are in another list; see {@link SharedFiles}
  * @param lostSegments those that its state names, but that are not in that list
  * @param lostSleepers the ids of the sleeping databases whose files it lacks
  */
@@ -114,7 +114,7 @@ public record Backup(
         }
 
         String segments() {
-            return folder() + SharedSegments.LIST;
+            return folder() + StoredSegment.LIST;
         }
 
         private String folder() {

@@ -8,11 +8,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,7 +137,7 @@ final class BackupWriter {
         }
         progressListener.report("checking sleeping databases", 0, 0);
         uploaded.push(names.sleepers());
-        List<SleeperFile> list = new SharedSleepers(files, names.incarnation()).claim(names, sleepers);
+        List<SleeperFile> list = claimSleepers(names, sleepers);
         for (int i = 0; i < stubs.size(); i++) {
             SleeperFile file = list.get(i);
             if (file.isLost()) {
@@ -158,10 +162,50 @@ final class BackupWriter {
         }
     }
 
+    /** Stores the list of sleeping databases, which reuses the files of the newest finished backup if it can. */
+    private List<SleeperFile> claimSleepers(Backup.Names names, Source.Sleepers sleepers) throws IOException {
+        SharedFiles<SleeperFile> shared = SleeperFile.ofGroup(files, names.incarnation());
+        Set<String> present = shared.backupFiles();
+        Optional<Backup.Names> base = present.stream()
+                .flatMap(name -> SleeperFile.backupOfList(name).stream())
+                .filter(backup -> present.contains(backup.description()))
+                .max(Comparator.comparing(Backup.Names::id));
+        if (base.isPresent()) {
+            try {
+                List<SleeperFile> list = listOf(names, sleepers, reusableFrom(shared, base.get()));
+                shared.claimFromFinished(names.sleepers(), list, base.get().description());
+                return list;
+            } catch (UnusableException gone) {
+                LOG.info("backup {} uploads all sleeping databases again: {}", names.id(), gone.getMessage());
+            }
+        }
+        List<SleeperFile> list = listOf(names, sleepers, Map.of());
+        shared.writeList(names.sleepers(), list);
+        return list;
+    }
+
+    private static Map<String, SleeperFile> reusableFrom(SharedFiles<SleeperFile> shared, Backup.Names base)
+            throws IOException {
+        Set<String> present = shared.names().stream().map(shared::pathOf).collect(Collectors.toSet());
+        return shared.readList(base.sleepers()).stream()
+                .filter(file -> !file.isLost() && present.containsAll(file.parts(base.incarnation())))
+                .collect(Collectors.toMap(SleeperFile::name, file -> file));
+    }
+
+    private static List<SleeperFile> listOf(
+            Backup.Names names, Source.Sleepers sleepers, Map<String, SleeperFile> reusable) throws IOException {
+        List<SleeperFile> list = new ArrayList<>();
+        for (SleepingKeys stub : sleepers.stubs()) {
+            SleeperFile known = reusable.get(stub.fileName());
+            list.add(known != null ? known : new SleeperFile(stub.fileName(), names.id(), sleepers.check(stub)));
+        }
+        return list;
+    }
+
     private SegmentUpload.Result putSegments(Backup.Names names, HeldSegments segments, Source.Saved saved)
             throws IOException {
         SegmentUpload upload =
-                new SegmentUpload(SharedSegments.ofGroup(files, names.incarnation()), segments, progressListener);
+                new SegmentUpload(StoredSegment.ofGroup(files, names.incarnation()), segments, progressListener);
         try {
             return upload.run(names.segments(), saved.segments());
         } finally {

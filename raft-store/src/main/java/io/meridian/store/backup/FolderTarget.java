@@ -23,7 +23,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * would fill the underlying disk.
  */
 public final class FolderTarget implements Target {
-    /** Space left free because the node's own data may share the disk: twice what its replicas require. */
+    /**
+     * Limit (backups): Writes to a backup folder | Until {RESERVE_BYTES} is free there | The target counts as
+     * unavailable
+     *
+     * <p>The node's own data may share the disk; this is twice what its replicas require.
+     */
     private static final long RESERVE_BYTES = 1L << 30;
 
     private final Path root;

@@ -22,6 +22,15 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's backups of one group: on request at any time, and on schedule while it leads the group. A leader finds
  * all the state that it needs in the target, so the next one resumes where this one stopped. Thread-safe.
+ *
+ * <p>Limit (backups): Kept for a running backup: an old snapshot | One, unless disk space is low | The backup fails,
+ * and is retried
+ *
+ * <p>Limit (backups): Kept for a running backup: outdated files of sleeping databases | Until it ends, unless disk
+ * space is low | The backup fails, and is retried
+ *
+ * <p>Limit (backups): Kept for a running backup: deleted segments | Until it ends, unless disk space is low | The
+ * backup may fail; its retry resumes
  */
 public final class GroupBackups {
     private static final Logger LOG = LoggerFactory.getLogger(GroupBackups.class);

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  *                                     /sleepers        the files of sleeping databases that it needs
  *                                     /segments        the segments of topics that it needs
  *                          /sleeping/file-n            the files of sleeping databases, shared; see SleeperFile
- *                          /segments/upload-n          the pieces of segments, shared; see SharedSegments
+ *                          /segments/upload-n          the pieces of segments, shared; see StoredSegment
  *                          /log/segment                the archive; see {@code ArchiveSegment}
  *                          /end/marker                 where the archive ends; see {@code ArchiveSegment}
  *                          /epochs/marker              which history is current; see EpochMarker
@@ -34,7 +34,14 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 public final class GroupFiles {
-    /** The approximate size of a file: few requests for a large state, and little memory for each. */
+    /**
+     * Limit (backups): Entries buffered for a group's archive | {FILE_BYTES} plus one entry | They are sent; while the
+     * target is unavailable, no more are read
+     *
+     * <p>Limit (backups): Concurrent backups, per node | One, with {FILE_BYTES} in memory | The others wait
+     *
+     * <p>The approximate size of a file: few requests for a large state, and little memory for each.
+     */
     static final int FILE_BYTES = 8 << 20;
 
     private static final long MAGIC = 0x4d4552494442414bL;

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** One listing of a group's files in a backup target: backups, archives and leftovers. */
 public final class Inventory {
     /** Matches a piece of a topic's segment, and captures the incarnation. */
-    private static final Pattern PIECE = Pattern.compile("([0-9a-f]{16})/" + SharedSegments.FOLDER + ".+");
+    private static final Pattern PIECE = Pattern.compile("([0-9a-f]{16})/" + StoredSegment.FOLDER + ".+");
 
     private final List<Backup> backups = new ArrayList<>();
     private final Map<String, String> damaged = new TreeMap<>();
@@ -187,11 +187,11 @@ public final class Inventory {
         if (backup.segmentBytes() == 0) {
             return;
         }
-        SharedSegments shared = SharedSegments.ofGroup(files, backup.incarnation());
+        SharedFiles<StoredSegment> shared = StoredSegment.ofGroup(files, backup.incarnation());
         for (StoredSegment segment : shared.readList(backup.names().segments())) {
             for (StoredSegment.Piece piece : segment.pieces()) {
-                if (!pieces.contains(shared.pathOf(piece))) {
-                    throw new UnusableException(shared.pathOf(piece) + " is missing");
+                if (!pieces.contains(shared.pathOf(piece.name()))) {
+                    throw new UnusableException(shared.pathOf(piece.name()) + " is missing");
                 }
             }
         }

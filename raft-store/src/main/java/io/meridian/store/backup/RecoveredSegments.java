@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecoveredSegments implements Closeable {
     private final Backup backup;
-    private final SharedSegments shared;
+    private final SharedFiles<StoredSegment> shared;
     private final Map<SegmentName, StoredSegment> stored = new HashMap<>();
     private final Set<SegmentName> leftOut;
     private final ReplayedBatches replayed;
@@ -51,7 +51,7 @@ public final class RecoveredSegments implements Closeable {
     RecoveredSegments(GroupFiles files, Backup backup, RecoveredSleepers.Scratch scratch, Set<Integer> moved)
             throws IOException {
         this.backup = backup;
-        this.shared = SharedSegments.ofGroup(files, backup.incarnation());
+        this.shared = StoredSegment.ofGroup(files, backup.incarnation());
         this.replayed = new ReplayedBatches(scratch);
         this.leftOut = backup.lostSegments().all().stream()
                 .map(LostSegments.Lost::name)
@@ -165,7 +165,7 @@ public final class RecoveredSegments implements Closeable {
             for (RecoveredSegments source : sources) {
                 StoredSegment start = source.stored.get(name);
                 if (start != null) {
-                    source.shared.read(start, _ -> {}, (_, _) -> {});
+                    start.read(source.shared, _ -> {}, (_, _) -> {});
                 }
             }
         });
@@ -217,7 +217,7 @@ public final class RecoveredSegments implements Closeable {
                 .findFirst()
                 .orElseThrow();
         if (!piece.equals(lastPiece)) {
-            lastContent = shared.get(piece);
+            lastContent = piece.read(shared);
             lastPiece = piece;
         }
         int from = (int) (position - piece.position());

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A database stays in the target until an entry touches it. When the resident databases outgrow the memory limit,
  * the least recently used ones go to sleep in a scratch folder, which {@link #close} deletes.
+ *
+ * <p>Limit (backups): Resident databases during a recovery | Half the heap | The least recently used ones go to a
+ * scratch folder
  */
 public final class RecoveredSleepers implements SleepFile.Source, Closeable {
     /** However much memory the other databases take, those that may sleep get 1/N of the limit. */

@@ -7,12 +7,9 @@ import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
-import io.meridian.engine.family.queue.QueueCommands;
-import io.meridian.engine.family.topic.TopicCommands;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,18 +98,7 @@ public final class Recovery {
             int paused = 0;
             try {
                 for (int database : withHiddenKeys) {
-                    // A database restore that is loading in place may have only some of the topics' rows.
-                    boolean isWhole = state.view(database, 0, 0, 0)
-                                    .restoreLocks()
-                                    .of(database)
-                                    .stage()
-                            != RestoreLock.Stage.LOADING;
-                    boolean isPaused = state.changeRestored(database, keys -> {
-                        if (isWhole) {
-                            TopicCommands.removeRestoredMembers(keys);
-                        }
-                        return QueueCommands.pauseRestored(keys);
-                    });
+                    boolean isPaused = state.adaptRestored(database);
                     paused += isPaused && !moved.contains(database) ? 1 : 0;
                     sleepers.afterEntry(state);
                 }

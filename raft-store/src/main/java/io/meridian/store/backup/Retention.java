@@ -82,12 +82,12 @@ final class Retention {
                 files.delete(leftover.getKey());
             }
         }
+        // If another node is changing the lists, the shared files wait for the next backup.
         for (long incarnation : found.incarnationsWithSleepers()) {
-            new SharedSleepers(files, incarnation).deleteUnused();
+            var _ = SleeperFile.ofGroup(files, incarnation).deleteUnused();
         }
         for (long incarnation : found.incarnationsWithPieces()) {
-            // If another node is changing the lists, the pieces wait for the next backup.
-            var _ = SharedSegments.ofGroup(files, incarnation).deleteUnused();
+            var _ = StoredSegment.ofGroup(files, incarnation).deleteUnused();
         }
     }
 

@@ -30,16 +30,23 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The last piece of an upload is written only after its batches have matched the segment's hash. An upload whose
  * pieces all exist can therefore be reused even if its backup failed, so that the next attempt resumes.
+ *
+ * <p>Limit (backups): Records in memory during a backup or restore | One piece of {GroupFiles.FILE_BYTES}, and
+ * {ReplicaHeldSegments.READ_BYTES} or one batch | The rest is read afterwards
  */
 public final class SegmentUpload {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentUpload.class);
 
-    /** A segment with this many uploads is sent whole when it grows again, which bounds the size of a list. */
+    /**
+     * Limit (backups): Uploads of one open segment | {UPLOADS_MAX} | The next backup sends the whole segment
+     *
+     * <p>This bounds the size of a list.
+     */
     private static final int UPLOADS_MAX = 32;
 
     private static final int CLAIM_ATTEMPTS = 3;
 
-    private final SharedSegments shared;
+    private final SharedFiles<StoredSegment> shared;
     private final HeldSegments source;
     private final ProgressListener progressListener;
     private final long uploader = Upload.newUploader();
@@ -59,7 +66,7 @@ public final class SegmentUpload {
     public record Result(long bytes, LostSegments lost) {}
 
     /** The listener is called before each piece, and may throw to end the upload. */
-    public SegmentUpload(SharedSegments shared, HeldSegments source, ProgressListener progressListener) {
+    public SegmentUpload(SharedFiles<StoredSegment> shared, HeldSegments source, ProgressListener progressListener) {
         this.shared = shared;
         this.source = source;
         this.progressListener = progressListener;
@@ -68,7 +75,7 @@ public final class SegmentUpload {
     /**
      * Stores the segments and their list. It leaves out ranges that are lost, and throws if one is only unavailable.
      *
-     * @param list its name, which ends with {@link SharedSegments#LIST}
+     * @param list its name, which ends with {@link StoredSegment#LIST}
      */
     public Result run(String list, Map<Integer, List<Segment>> byDatabase) throws IOException {
         Map<SegmentName, Segment> wanted = new LinkedHashMap<>();
@@ -127,8 +134,8 @@ public final class SegmentUpload {
             List<Upload> known = reused == null ? List.of() : reused.uploads();
             StoredSegment partial = new StoredSegment(whole.database(), around(lost, known, whole.segment()));
             listed.put(whole.name(), partial);
-            shared.writeList(list, List.copyOf(listed.values()));
-            if (rescue.isPresent() && !shared.lists().contains(rescue.get().getKey())) {
+            Set<String> reusedLists = rescue.map(copy -> Set.of(copy.getKey())).orElse(Set.of());
+            if (!shared.claim(list, List.copyOf(listed.values()), reusedLists)) {
                 throw new IOException("a backup whose segments this one would reuse has been deleted");
             }
             try {
@@ -198,7 +205,7 @@ public final class SegmentUpload {
         return sentBytes > 0;
     }
 
-    /** Stores the list; see {@link SharedSegments} for the order of the steps. */
+    /** Stores the list; see {@link SharedFiles} for the order of the steps. */
     private List<StoredSegment> claim(String list, Map<SegmentName, Segment> wanted) throws IOException {
         for (int attempt = 0; attempt < CLAIM_ATTEMPTS; attempt++) {
             Set<String> others = new HashSet<>(shared.lists());
@@ -209,8 +216,7 @@ public final class SegmentUpload {
                 StoredSegment known = reusable.get(name);
                 claimed.add(completed(name.database(), known == null ? List.of() : known.uploads(), segment));
             });
-            shared.writeList(list, claimed);
-            if (shared.lists().containsAll(others)) {
+            if (shared.claim(list, claimed, others)) {
                 return claimed;
             }
         }
@@ -229,7 +235,7 @@ public final class SegmentUpload {
     /** The longest start of each segment that the target has. It also collects the copies with holes. */
     private Map<SegmentName, StoredSegment> reusableFrom(Set<String> lists, Map<SegmentName, Segment> wanted)
             throws IOException {
-        Set<String> present = shared.pieceNames();
+        Set<String> present = shared.names();
         Map<SegmentName, StoredSegment> longest = new HashMap<>();
         withHoles.clear();
         for (String list : lists) {
@@ -303,7 +309,7 @@ public final class SegmentUpload {
                 unsent = unsent.slice(count, unsent.length());
                 filled += count;
             }
-            shared.put(piece, Bytes.of(content));
+            shared.put(piece.name(), Bytes.of(content));
             sentBytes += content.length;
         }
     }

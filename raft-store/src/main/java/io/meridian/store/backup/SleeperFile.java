@@ -30,8 +30,25 @@ record SleeperFile(String name, String uploader, long bytes) {
     /** Matches a part, or the leftover of an interrupted write, and captures the incarnation. */
     static final Pattern NAME = Pattern.compile("([0-9a-f]{16})/" + FOLDER + ".+");
 
-    private static final Pattern PART =
-            Pattern.compile("(db-\\d+-[0-9a-f]{32}\\.\\d{8}T\\d{6}Z-[0-9a-f]{6})-\\d+(\\..*)?");
+    private static final SharedFiles.Format<SleeperFile> FORMAT = new SharedFiles.Format<>(
+            Pattern.compile("(db-\\d+-[0-9a-f]{32}\\.\\d{8}T\\d{6}Z-[0-9a-f]{6})-\\d+(\\..*)?"),
+            name -> backupOfList(name).isPresent(),
+            SleeperFile::encoded,
+            SleeperFile::decoded,
+            file -> List.of(file.stem()));
+
+    static SharedFiles<SleeperFile> ofGroup(GroupFiles files, long incarnation) {
+        String folder = GroupFiles.folderOf(incarnation);
+        return new SharedFiles<>(files, folder + FOLDER, folder + "backups/", FORMAT);
+    }
+
+    /** The backup whose list of sleeping databases has this name; empty for any other file. */
+    static Optional<Backup.Names> backupOfList(String name) {
+        return Optional.of(Backup.NAME.matcher(name))
+                .filter(Matcher::matches)
+                .map(Backup.Names::of)
+                .filter(backup -> backup.sleepers().equals(name));
+    }
 
     boolean isLost() {
         return bytes == 0;
@@ -40,12 +57,6 @@ record SleeperFile(String name, String uploader, long bytes) {
     /** What the names of all its parts start with, below {@link #FOLDER}. */
     String stem() {
         return name + "." + uploader;
-    }
-
-    /** The {@link #stem} of a file in {@link #FOLDER}; empty for a file that no backup wrote. */
-    static Optional<String> stemOf(String file) {
-        Matcher part = PART.matcher(file);
-        return part.matches() ? Optional.of(part.group(1)) : Optional.empty();
     }
 
     List<String> parts(long incarnation) {

@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.codec.Codec;
+import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 import io.meridian.store.segment.Extent;
 import io.meridian.store.segment.Extents;
 import io.meridian.store.segment.SegmentName;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Matcher;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -19,9 +25,21 @@ import java.util.regex.Pattern;
  * @param uploads at least one; each continues where the previous one ends
  */
 public record StoredSegment(int database, List<Upload> uploads) {
-    /** Matches a piece, or the leftover of an interrupted write, and captures the name of its upload. */
-    private static final Pattern PIECE =
-            Pattern.compile("(db-\\d+-[0-9a-f]{16}-[0-9a-f]{16}\\.[0-9a-f]{16})-\\d+(\\..*)?");
+    /** What the name of each list of segments ends with. */
+    public static final String LIST = "segments";
+
+    static final String FOLDER = "segments/";
+
+    private static final Codec<Listed> LISTED = Codec.of(Listed.class);
+
+    private static final SharedFiles.Format<StoredSegment> FORMAT = new SharedFiles.Format<>(
+            Pattern.compile("(db-\\d+-[0-9a-f]{16}-[0-9a-f]{16}\\.[0-9a-f]{16})-\\d+(\\..*)?"),
+            name -> name.endsWith(LIST),
+            segments -> LISTED.encode(new Listed(segments)),
+            list -> LISTED.decode(list).segments(),
+            stored -> stored.uploads.stream().map(stored::nameOf).toList());
+
+    record Listed(List<StoredSegment> segments) {}
 
     /**
      * The bytes that one backup has added.
@@ -47,7 +65,30 @@ public record StoredSegment(int database, List<Upload> uploads) {
     }
 
     /** One file in the target, and the bytes of the segment that it holds. */
-    record Piece(String name, long position, int length) {}
+    record Piece(String name, long position, int length) {
+        Bytes read(SharedFiles<StoredSegment> shared) throws IOException {
+            try {
+                Bytes content = shared.get(name);
+                if (content.length() != length) {
+                    throw new UnusableException(shared.pathOf(name) + " has the wrong length");
+                }
+                return content;
+            } catch (UnusableException unusable) {
+                throw new UnusableException(unusable.getMessage()
+                        + ". It holds records of a topic, and later backups reuse it until it is deleted");
+            }
+        }
+    }
+
+    static SharedFiles<StoredSegment> ofGroup(GroupFiles files, long incarnation) {
+        String folder = GroupFiles.folderOf(incarnation);
+        return new SharedFiles<>(files, folder + FOLDER, folder + "backups/", FORMAT);
+    }
+
+    /** Takes the folder that has a subfolder for each of a database's backups. */
+    public static SharedFiles<StoredSegment> ofDatabase(GroupFiles files) {
+        return new SharedFiles<>(files, FOLDER, "", FORMAT);
+    }
 
     /** The segment as of the last upload. */
     public Segment segment() {
@@ -111,9 +152,61 @@ public record StoredSegment(int database, List<Upload> uploads) {
                 + "." + hex.toHexDigits(upload.uploader);
     }
 
-    /** The {@linkplain #nameOf name of the upload} that a piece belongs to; empty for a file that no backup wrote. */
-    static Optional<String> uploadOf(String piece) {
-        Matcher parts = PIECE.matcher(piece);
-        return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
+    /**
+     * Passes on the batches and holes, and throws {@link UnusableException} unless all batches are intact. The
+     * hash is compared only at the end of each upload.
+     *
+     * @param holes receives the segment before and after each hole
+     */
+    public void read(SharedFiles<StoredSegment> shared, Consumer<Bytes> batches, BiConsumer<Segment, Segment> holes)
+            throws IOException {
+        List<Piece> pieces = pieces();
+        InputStream in =
+                new PartsStream(pieces.size(), number -> pieces.get(number).read(shared));
+        Segment seen = before(0);
+        try {
+            for (Upload upload : uploads) {
+                Segment end = upload.upTo();
+                while (!upload.isHole() && seen.length() < end.length()) {
+                    Bytes batch = nextBatch(in, end.length() - seen.length());
+                    batches.accept(batch);
+                    seen = seen.with(BatchHeader.of(batch));
+                }
+                if (upload.isHole()) {
+                    holes.accept(seen, end);
+                } else if (seen.hash() != end.hash()) {
+                    throw new CorruptBytesException("its batches do not match their hash");
+                }
+                seen = end;
+            }
+        } catch (CorruptBytesException corrupt) {
+            throw new UnusableException("the segment that ends with " + shared.pathOf(pieces.getLast().name)
+                    + " is damaged: " + corrupt.getMessage());
+        }
+    }
+
+    private static Bytes nextBatch(InputStream in, long leftBytes) throws IOException {
+        BatchHeader header = BatchHeader.of(Bytes.of(in.readNBytes(BatchHeader.BYTES)));
+        if (header.totalBytes() > leftBytes) {
+            throw new CorruptBytesException("a batch is longer than the segment");
+        }
+        byte[] batch = new byte[header.totalBytes()];
+        header.bytes().copyTo(batch, 0);
+        int length = in.readNBytes(batch, BatchHeader.BYTES, batch.length - BatchHeader.BYTES);
+        if (!header.matches(Bytes.of(batch, BatchHeader.BYTES, length))) {
+            throw new CorruptBytesException("a batch does not match its checksum");
+        }
+        return Bytes.of(batch);
+    }
+
+    /** Deletes the unreadable pieces, so that the next backup uploads their bytes again. */
+    public void deleteDamaged(SharedFiles<StoredSegment> shared) throws IOException {
+        for (Piece piece : pieces()) {
+            try {
+                var _ = piece.read(shared);
+            } catch (UnusableException _) {
+                shared.delete(piece.name);
+            }
+        }
     }
 }

@@ -17,7 +17,11 @@ package io.meridian.store.common;
 public record SnapshotCadence(
         long logBytesMin, long logBytesMax, int logPercent, long intervalMillis, long retainedBytesMin) {
     /**
-     * The factor by which the log may grow further while another replica needs it. A link faster than the write rate
+     * Limit (storage): Log since the last snapshot | {raft.snapshot-log-percent} percent of the snapshot's size,
+     * between {raft.snapshot-log-bytes} and {raft.snapshot-log-bytes-max}. While another replica needs it,
+     * {NEEDED_TIMES} times the larger of that and the snapshot | A new snapshot is taken
+     *
+     * <p>The factor by which the log may grow further while another replica needs it. A link faster than the write rate
      * transfers a snapshot before the log has grown by its size; the log may be full when the transfer starts, and
      * loading takes time too.
      */

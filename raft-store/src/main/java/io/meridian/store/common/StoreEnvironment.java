@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.common;
 
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.timer.IdlePools;
+import io.meridian.time.NodeClock;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

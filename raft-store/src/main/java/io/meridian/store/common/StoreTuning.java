@@ -26,6 +26,11 @@ public record StoreTuning(
         long freeBytesMin,
         long memoryBytesMax,
         int tickMillis) {
+    /**
+     * Limit (waiting): Log entries in flight, per group | {ENTRIES_IN_FLIGHT_MAX} | Batches queue for the next entry
+     */
+    private static final int ENTRIES_IN_FLIGHT_MAX = 2;
+
     private static final long MIB = 1L << 20;
 
     public StoreTuning {
@@ -44,7 +49,15 @@ public record StoreTuning(
     /** The tuning for the operator's settings, with defaults for everything else. */
     public static StoreTuning of(int electionTimeoutMillis, SnapshotCadence snapshots) {
         return new StoreTuning(
-                electionTimeoutMillis, 2, 96 * MIB, 15_000, 5_000, snapshots, 256 * MIB, Long.MAX_VALUE, 100);
+                electionTimeoutMillis,
+                ENTRIES_IN_FLIGHT_MAX,
+                96 * MIB,
+                15_000,
+                5_000,
+                snapshots,
+                256 * MIB,
+                Long.MAX_VALUE,
+                100);
     }
 
     public StoreTuning withElectionTimeoutMillis(int millis) {

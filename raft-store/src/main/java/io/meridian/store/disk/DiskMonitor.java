@@ -3,7 +3,7 @@ package io.meridian.store.disk;
 
 import io.meridian.store.common.StoreOptions;
 import io.meridian.store.files.DiskSpace;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ public final class DiskMonitor {
         long timeout = HANGING_TIMEOUTS * 1_000_000L * options.tuning().electionTimeoutMillis();
         boolean isHanging = hangDetector.isHanging(writingNanos, timeout, nodeClock.nanos());
         if (isHanging != disk.isHanging()) {
-            disk.setHanging(isHanging);
+            disk.setHanging(isHanging, nodeClock.nanos());
             LOG.warn(
                     isHanging
                             ? "the disk of {} hangs: transferring leadership of this node's groups to " + "other nodes"

@@ -34,7 +34,12 @@ import java.util.random.RandomGenerator;
  * enough, as for a large value among small ones, eviction-only entries come first ({@link #mustEvictBefore}).
  */
 public final class Evictions {
-    /** The most keys that one entry evicts from a database. Evicting this many small keys takes milliseconds. */
+    /**
+     * Limit (entries): Keys evicted by one entry | {KEYS_MAX} per database | The next entry continues; writes that need
+     * more memory wait for it
+     *
+     * <p>Evicting this many small keys takes milliseconds.
+     */
     private static final int KEYS_MAX = 4_096;
 
     /** At most a database's limit divided by this is kept free for retries of refused commands. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.files;
 
+import io.meridian.failpoint.Failpoint;
+import io.meridian.failpoint.Failpoints;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -34,6 +36,7 @@ public final class DiskSpace {
     // Looked up once, because the JDK reads the whole mount table for it.
     private final FileStore disk;
     private final long freeBytesMin;
+    private final Failpoints failpoints;
     private final AtomicLong snapshotBytes = new AtomicLong();
     private final AtomicLong reservedBytes = new AtomicLong();
     private final AtomicLong replayBytes = new AtomicLong();
@@ -46,13 +49,25 @@ public final class DiskSpace {
     private volatile long hungNanos;
 
     public DiskSpace(Path directory, long freeBytesMin) throws IOException {
+        this(directory, freeBytesMin, new Failpoints());
+    }
+
+    public DiskSpace(Path directory, long freeBytesMin, Failpoints failpoints) throws IOException {
+        this.failpoints = failpoints;
         this.disk = Files.getFileStore(directory);
         this.freeBytesMin = freeBytesMin;
     }
 
     public void refresh() throws IOException {
-        freeBytes = disk.getUsableSpace();
+        freeBytes = measure();
         isFull = isFull ? isShort() : isLow();
+    }
+
+    private long measure() throws IOException {
+        if (failpoints.reach(Failpoint.DISK_EXHAUSTED)) {
+            return freeBytesMin / 3;
+        }
+        return failpoints.reach(Failpoint.DISK_LOW) ? freeBytesMin / 3 * 2 : disk.getUsableSpace();
     }
 
     /** The free bytes as of the last refresh. */
@@ -112,8 +127,8 @@ public final class DiskSpace {
     }
 
     /** Records whether the disk hangs, meaning that a write has been in progress for seconds. */
-    public void setHanging(boolean isHung) {
-        hungNanos = System.nanoTime() | 1;
+    public void setHanging(boolean isHung, long nowNanos) {
+        hungNanos = nowNanos | 1;
         isHanging = isHung;
     }
 

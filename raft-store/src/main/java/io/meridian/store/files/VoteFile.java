@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ public class VoteFile implements RaftMetaStorage {
     private final IdentityFile file;
     private final Consumer<String> whenUnusable;
     private final LongUnaryOperator initialTerm;
-    private final DiskWrite recording = new DiskWrite();
+    private final DiskWrite recording;
     private @Nullable NodeImpl node;
     private long term;
     private PeerId candidate = PeerId.emptyPeer();
@@ -44,7 +45,8 @@ public class VoteFile implements RaftMetaStorage {
      * @param initialTerm maps the persisted term (0 if there is none) to the term in which the replica starts
      * @param whenUnusable receives a message for the operator if the file is rejected
      */
-    public VoteFile(Path directory, LongUnaryOperator initialTerm, Consumer<String> whenUnusable) {
+    public VoteFile(Path directory, LongUnaryOperator initialTerm, Consumer<String> whenUnusable, NodeClock clock) {
+        this.recording = new DiskWrite(clock);
         this.directory = directory;
         this.file = new IdentityFile(directory, NAME);
         this.initialTerm = initialTerm;

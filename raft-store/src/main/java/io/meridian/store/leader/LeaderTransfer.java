@@ -12,11 +12,10 @@ import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.membership.Members;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.raft.RaftMember;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -210,7 +209,7 @@ public final class LeaderTransfer {
 
     private boolean transfer(Optional<String> name, long deadline) {
         while (batcher.isLeading() && !batcher.isInFlightEmpty() && nodeClock.nanos() - deadline < 0) {
-            LockSupport.parkNanos(200_000);
+            nodeClock.park(200_000);
         }
         if (!batcher.isLeading()) {
             return true;
@@ -229,7 +228,7 @@ public final class LeaderTransfer {
             if (!batcher.isLeading() && (otherLeads() || node.get().getNodeState() == State.STATE_FOLLOWER)) {
                 return true;
             }
-            LockSupport.parkNanos(500_000);
+            nodeClock.park(500_000);
         }
         LOG.warn("group {}: no other node took over leadership in time", group);
         return false;

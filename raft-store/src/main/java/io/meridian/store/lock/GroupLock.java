@@ -33,7 +33,12 @@ import org.slf4j.LoggerFactory;
 public final class GroupLock {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLock.class);
 
-    /** Twice as long as the applier holds the lock for short commands. */
+    /**
+     * Limit (waiting): Wait of an event loop for a group's lock | {BRIEF_NANOS}, once per long command | The read waits
+     * on another thread, for up to {LongReads.DEADLINE_MILLIS}
+     *
+     * <p>Twice as long as the applier holds the lock for short commands.
+     */
     private static final long BRIEF_NANOS = 2_000_000;
 
     /** How many times, and for how long each time, the applier pauses to let waiting readers acquire the lock. */

@@ -32,7 +32,13 @@ public final class SegmentLog implements Closeable {
     /** The name of a file that exists in every log's folder from its first start on. */
     public static final String MANIFEST = Manifest.NAME;
 
-    /** A segment is closed at this size. Space is reclaimed in whole segments, and a new one costs four syncs. */
+    /**
+     * Limit (storage): Open log files | One per segment of {SEGMENT_BYTES}, so bounded by the log's length | If clients
+     * use up all file descriptors, the replica stops at its next segment. Set {@code ulimit -n} a few thousand above
+     * twice {@code limits.connections}
+     *
+     * <p>Space is reclaimed in whole segments, and a new one costs four syncs.
+     */
     private static final int SEGMENT_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);

@@ -2,16 +2,30 @@
 package io.meridian.store.logstorage;
 
 import com.alipay.sofa.jraft.entity.LogId;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.entry.EntryReader;
+import io.meridian.engine.entry.Section;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.LoggedBatch;
 import io.meridian.proto.TermEnd;
+import io.meridian.store.log.LogRecord;
+import io.meridian.store.lost.LogScan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 
 /** Compares a log with the source log of a group's epoch, by the last index of each term (Raft §5.3). */
 public final class Epochs {
     /** A replica that is more terms behind than this is copied from scratch. */
     private static final int TERMS_MAX = 8;
+
+    /** A leader has two entries of writes in flight at most; the rest allows for Raft's own entries. */
+    private static final int UNCOMMITTED_ENTRIES_MAX = 8;
+
+    /** Bounds what a failover adds to the topology. An entry usually has one batch for each busy event loop. */
+    private static final int UNCOMMITTED_BATCHES_MAX = 1024;
 
     private Epochs() {}
 
@@ -39,6 +53,39 @@ public final class Epochs {
             term = termAt.applyAsLong(before);
         }
         return ends;
+    }
+
+    /**
+     * The batches in a log's entries after the committed one, newest entry first.
+     *
+     * @param entryAt empty if the log does not have the entry
+     */
+    public static List<LoggedBatch> uncommittedBatches(
+            long committedIndex, long lastIndex, LongFunction<Optional<LogRecord>> entryAt) {
+        List<LoggedBatch> batches = new ArrayList<>();
+        for (long index = lastIndex; index > Math.max(committedIndex, lastIndex - UNCOMMITTED_ENTRIES_MAX); index--) {
+            for (Section section : entryAt.apply(index).map(Epochs::sectionsOf).orElse(List.of())) {
+                if (section instanceof Section.Writes batch && batches.size() < UNCOMMITTED_BATCHES_MAX) {
+                    batches.add(LoggedBatch.newBuilder()
+                            .setIndex(index)
+                            .setOrigin(batch.origin())
+                            .setSequence(batch.sequence())
+                            .build());
+                }
+            }
+        }
+        return batches;
+    }
+
+    private static List<Section> sectionsOf(LogRecord record) {
+        try {
+            return record.isRaftInternal()
+                    ? List.of()
+                    : EntryReader.open(LogScan.entryOf(record)).sections();
+        } catch (CorruptBytesException _) {
+            // The replica stops at this entry, and reports that.
+            return List.of();
+        }
     }
 
     /** Whether an entry, and therefore all before it, is known to be in the epoch's source log. */

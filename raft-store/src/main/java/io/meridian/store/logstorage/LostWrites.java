@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Finds the entries in a replica's log that the group's current epoch lacks, and saves their writes. No one else may
@@ -20,8 +21,10 @@ import java.util.OptionalLong;
  * @param logEpoch the number of the epoch that the log belongs to
  * @param leftAfter the last index before the log left the current epoch, for a failover that has since been abandoned
  * @param snapshotTerms the term of each snapshot's last entry, by its index
+ * @param committedIndex an index that the replica knows to be committed
  */
-public record LostWrites(Path logFolder, long logEpoch, OptionalLong leftAfter, Map<Long, Long> snapshotTerms) {
+public record LostWrites(
+        Path logFolder, long logEpoch, OptionalLong leftAfter, Map<Long, Long> snapshotTerms, long committedIndex) {
     /**
      * A summary of the lost writes.
      *
@@ -36,12 +39,42 @@ public record LostWrites(Path logFolder, long logEpoch, OptionalLong leftAfter, 
                 SegmentLog log = SegmentLog.open(logFolder, _ -> {})) {
             Survivors survivors = survivorsIn(epoch);
             long common = lastCommon(log, survivors);
+            boolean isComplete = isComplete(log, common, survivors);
+            // A later leader lacks committed entries if it was a sole voter with an older copy of its directory.
+            if (isComplete && common > 0 && committedIndex <= common && isSuperseded(log, epoch)) {
+                return new Found(lost.finish(), true);
+            }
+            for (EpochEnd end : epoch.getEarlierList()) {
+                end.getUncommittedList().stream()
+                        .filter(batch -> batch.getIndex() <= end.getIndex())
+                        .forEach(batch -> lost.skipBatch(batch.getOrigin(), batch.getSequence()));
+            }
             // Starts at the first entry, because a lost entry may be a retry of a batch that the group has.
             for (long index = log.firstIndex(); common < log.lastIndex() && index <= log.lastIndex(); index++) {
                 lost.take(log.read(index).orElseThrow(), index > common);
             }
-            return new Found(lost.finish(), isComplete(log, common, survivors));
+            return new Found(lost.finish(), isComplete);
         }
+    }
+
+    /**
+     * Whether the group has kept an entry of a later leader in this log's epoch. That leader had all entries that were
+     * committed before its term (Raft §5.4), so nobody was answered from the rest of this log, and its origins may have
+     * resent it.
+     */
+    private boolean isSuperseded(SegmentLog log, Epoch epoch) throws IOException {
+        long lastTerm = termAt(log, log.lastIndex());
+        return leftAfter.isEmpty()
+                && lastTerm > 0
+                && endIn(epoch).stream()
+                        .anyMatch(end -> Stream.concat(epoch.getTermsList().stream(), end.getTermsList().stream())
+                                .anyMatch(kept -> kept.getTerm() > lastTerm && kept.getIndex() <= end.getIndex()));
+    }
+
+    private Optional<EpochEnd> endIn(Epoch epoch) {
+        return epoch.getEarlierList().stream()
+                .filter(end -> end.getNumber() == logEpoch)
+                .findFirst();
     }
 
     /**
@@ -76,9 +109,7 @@ public record LostWrites(Path logFolder, long logEpoch, OptionalLong leftAfter, 
     }
 
     private Survivors survivorsIn(Epoch epoch) {
-        Optional<EpochEnd> found = epoch.getEarlierList().stream()
-                .filter(end -> end.getNumber() == logEpoch)
-                .findFirst();
+        Optional<EpochEnd> found = endIn(epoch);
         if (found.isEmpty()) {
             return new Survivors(epoch, Long.MAX_VALUE, false);
         }

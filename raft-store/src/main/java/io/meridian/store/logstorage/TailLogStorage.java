@@ -10,7 +10,7 @@ import io.meridian.store.files.DiskWrite;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class TailLogStorage implements LogStorage {
     private final StorageCallbacks callbacks;
     private final LogTail tail = new LogTail();
     private final LongFunction<@Nullable LogEntry> disk = this::read;
-    private final DiskWrite writing = new DiskWrite();
+    private final DiskWrite writing;
     // The last synced entry. Its term is 0 from a truncation until the next append.
     private volatile LogId durable = new LogId();
     // The last entry when the log was opened. Its term is 0 if there was none, or once it has been truncated.
@@ -57,6 +57,8 @@ public final class TailLogStorage implements LogStorage {
         this.folder = folder;
         this.callbacks = callbacks;
         this.nodeClock = nodeClock;
+
+        this.writing = new DiskWrite(nodeClock);
     }
 
     /** The last index written and synced since the log was opened; 0 if there is none. */

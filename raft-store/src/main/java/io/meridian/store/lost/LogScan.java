@@ -14,7 +14,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** Extracts the writes from a log's entries, which must be passed in order, without duplicates. Not thread-safe. */
-final class LogScan {
+public final class LogScan {
     // A retried batch is in the log twice but was applied once. Batches may arrive out of order.
     private final Map<Long, NavigableSet<Long>> sequencesByOrigin = new HashMap<>();
     // A group applies no batch that its origin has abandoned or already had answered.
@@ -25,7 +25,7 @@ final class LogScan {
         return record.isRaftInternal() ? List.of() : next(entryOf(record));
     }
 
-    static Bytes entryOf(LogRecord record) {
+    public static Bytes entryOf(LogRecord record) {
         byte[] entry = new byte[record.content().remaining()];
         record.content().duplicate().get(entry);
         return Bytes.of(entry);

@@ -232,6 +232,15 @@ public record LostFolder(Path path) {
         return Files.exists(path.resolve(Refusals.NAME)) && Files.exists(path.resolve(Baselines.NAME));
     }
 
+    /**
+     * Whether {@link #checkOutcomes} could not tell for some writes if the old group refused them. Version 0.1 recorded
+     * too little to ask that.
+     */
+    public boolean hasUnknownOutcomes() throws IOException {
+        return !isRespOnly()
+                && Refusals.read(path).filter(found -> found.unknown() > 0).isPresent();
+    }
+
     /** By database; empty until {@link #checkOutcomes} has run. */
     public Map<Integer, Baseline> baselines() throws IOException {
         return Baselines.read(path).map(Baselines::byDatabase).orElse(Map.of());

@@ -47,8 +47,19 @@ public record LostWrite(
         this(id, item, database, content, isTransaction, Replay.REPLAYED, false);
     }
 
+    /** Starts the idempotency key that a replay gives a write. A client's key starts with a user name, without NUL. */
+    public static final int REPLAY_KEY_START = 0;
+
     /** The origin and sequence of a write's batch, and its position in that batch. */
     public record Id(long origin, long sequence, int position) {}
+
+    /** Whether it is itself the replay of a write that an earlier failover has lost. */
+    public boolean isOfReplay() {
+        Transaction.IdempotencyKey key = content.idempotencyKey();
+        return key != null
+                && !key.key().isEmpty()
+                && key.key().array()[key.key().offset()] == REPLAY_KEY_START;
+    }
 
     /** Decodes the next item; the result keeps slices of the reader's array. */
     static LostWrite read(Id id, ByteReader in) {

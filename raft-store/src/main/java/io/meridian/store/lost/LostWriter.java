@@ -5,12 +5,14 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.family.topic.LostTransactions;
 import io.meridian.store.log.Folders;
 import io.meridian.store.log.LogRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,6 +32,8 @@ public final class LostWriter implements Closeable {
     private final CommandTable commands;
     private final Predicate<LostWrite> wanted;
     private final LogScan scan = new LogScan();
+    // The first write of each batch that the group has in an entry that this log lacks.
+    private final Set<LostWrite.Id> surviving = new HashSet<>();
     private final PipeFiles pipes;
     private WritesFile.@Nullable Writer file;
     private long writes;
@@ -72,6 +76,20 @@ public final class LostWriter implements Closeable {
         var _ = scan.next(entry);
     }
 
+    /** Declares that the group has a batch, so that a copy of it in a lost entry is not saved. */
+    public void skipBatch(long origin, long sequence) {
+        surviving.add(new LostWrite.Id(origin, sequence, 0));
+    }
+
+    /** A Kafka transaction needs all of its batches, because the failover aborts the part of it that has survived. */
+    private boolean hasSurvived(LostWrite write) {
+        return surviving.contains(
+                        new LostWrite.Id(write.id().origin(), write.id().sequence(), 0))
+                && write.commands().stream()
+                        .allMatch(command ->
+                                LostTransactions.batchIn(command.args()).isEmpty());
+    }
+
     /** Saves the writes of a lost entry. */
     public void add(Bytes entry) throws IOException {
         add(entry, 0);
@@ -87,7 +105,7 @@ public final class LostWriter implements Closeable {
                             moves.getOrDefault(write.database(), withoutMoves).after(command.args()));
                 }
             }
-            if (write.mayHaveRun(commands) && wanted.test(write)) {
+            if (write.mayHaveRun(commands) && wanted.test(write) && !hasSurvived(write)) {
                 if (file == null) {
                     file = new WritesFile.Writer(Files.createDirectories(folder));
                     Files.deleteIfExists(folder.resolve(Refusals.NAME));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.lost;
 
+import io.meridian.engine.Reply;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SleepFile;
@@ -19,6 +20,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OldReplica implements Closeable {
     private static final String SNAPSHOT_FILE = "keyspace";
+
+    /** The group did not run a retried batch again. {@link LogScan} knows that only if the log has the first copy. */
+    private static final Outcome DUPLICATE =
+            new Outcome(new Reply.Failure("ERR duplicate batch"), false, false, List.of());
 
     private final Path directory;
     private final CommandTable commands;
@@ -209,6 +215,9 @@ final class OldReplica implements Closeable {
             Section section = sections.peek();
             List<Outcome> found = sections.applyNextWithOutcomes();
             if (section instanceof Section.Writes batch) {
+                if (sections.isDuplicate()) {
+                    found = Collections.nCopies(batch.items(), DUPLICATE);
+                }
                 for (int position = 0; position < found.size(); position++) {
                     outcomes.putIfAbsent(
                             new LostWrite.Id(batch.origin(), batch.sequence(), position), found.get(position));

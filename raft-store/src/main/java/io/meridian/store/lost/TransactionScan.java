@@ -28,7 +28,13 @@ import org.slf4j.LoggerFactory;
 final class TransactionScan {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionScan.class);
 
-    /** A transaction is replayed in one log entry. */
+    /**
+     * Limit (maintenance): Lost transaction that {@code admin replay-lost} appends | {TRANSACTION_BYTES_MAX}, and
+     * {OPEN_BYTES_MAX} for all that were open at once; a batch counts as at least {BATCH_BYTES_MIN} | It is reported,
+     * and its records are [exported](../runbooks.md#writes-that-are-held-back)
+     *
+     * <p>A transaction is replayed in one log entry.
+     */
     private static final long TRANSACTION_BYTES_MAX = 16 << 20;
 
     /** A reader of the folder keeps the batches of all open transactions in memory. */

@@ -10,7 +10,7 @@ import io.meridian.store.files.BootstrapState;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.RestoredState;
 import io.meridian.store.raft.RaftConfiguration;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

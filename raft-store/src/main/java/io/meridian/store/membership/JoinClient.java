@@ -13,12 +13,13 @@ import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.peer.PollChannels;
 import io.meridian.store.raft.RaftConfiguration;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,9 +107,21 @@ public final class JoinClient {
 
     /** Like {@link #send}, but over the connections that all replicas of the node share. */
     void poll(Collection<String> nodes, Listener listener) {
+        poll(nodes, listener, UnaryOperator.identity());
+    }
+
+    /** Like {@link #poll}, but does not ask to be admitted: no replica is in the epoch that it names. */
+    void inquire(Collection<String> nodes, Listener listener) {
+        poll(
+                nodes,
+                listener,
+                request -> request.toBuilder().setEpoch(Long.MAX_VALUE).build());
+    }
+
+    private void poll(Collection<String> nodes, Listener listener, UnaryOperator<JoinRequest> change) {
         for (String node : nodes) {
             if (outstanding.add(node)) {
-                call(polls.to(node), node, requestTo(node, false), listener, status -> {
+                call(polls.to(node), node, change.apply(requestTo(node, false)), listener, status -> {
                     if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
                         polls.answered(node);
                     }

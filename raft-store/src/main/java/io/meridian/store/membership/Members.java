@@ -15,6 +15,7 @@ import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.identity.ClusterIdentity;
 import io.meridian.store.logstorage.Epochs;
+import io.meridian.store.logstorage.LogEntryCodec;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.raft.Applier;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Members {
     private static final Logger LOG = LoggerFactory.getLogger(Members.class);
+    private static final Duration EPOCH_START_TIMEOUT = Duration.ofSeconds(1);
     /** The minimum jump in terms at a new epoch, so that the abandoned voters never reach them. */
     private static final long TERM_GAP = 1L << 32;
 
@@ -50,10 +52,13 @@ public final class Members {
     private final Freshness freshness;
     private final ClusterIdentity identity;
     private final GroupJoin groupJoin;
+    private final EpochStart epochStart;
     private final MemberChanges changes;
     private final Replacements replacements;
     private volatile Optional<String> preferredLeader = Optional.empty();
     private volatile boolean hasDiverged;
+    // The epoch that this replica cannot begin, because its log has grown beyond the recorded end; 0 if none.
+    private volatile long outgrownEpoch;
     // Whether this replica starts the first election of a group that a new database is waiting for.
     private volatile boolean campaignsFirst;
 
@@ -81,6 +86,15 @@ public final class Members {
         LearnerCopies copies =
                 new LearnerCopies(Duration.ofMillis(3L * context.tuning().electionTimeoutMillis()));
         this.groupJoin = new GroupJoin(context, configuration, freshness, folder, copies, applier::stop);
+        this.epochStart = new EpochStart(
+                self,
+                new JoinClient(
+                        context.transport().self(),
+                        context.channels(),
+                        context.polls(),
+                        configuration,
+                        folder,
+                        context.clock()));
         // One timeout for the in-flight entries, and one more until JRaft gives up.
         Duration timeout = Duration.ofMillis(2L * context.tuning().electionTimeoutMillis());
         SegmentGuard segments =
@@ -115,11 +129,26 @@ public final class Members {
     }
 
     /**
-     * Whether the replica holds entries that the group's current epoch may lack. It no longer participates; when
-     * reopened, it is set aside and copied from scratch.
+     * Whether the replica holds entries that the group's current epoch may lack, and that epoch has begun. It no longer
+     * participates; when reopened, it is set aside and copied from scratch.
      */
     public boolean hasDiverged() {
-        return hasDiverged;
+        return hasDiverged && epochStart.isFinal(configuration.desired().epoch());
+    }
+
+    /** Like {@link #hasDiverged}, for a replica that has just started. Blocks for a few seconds at most. */
+    public boolean hasDivergedAtStart() {
+        if (hasDiverged) {
+            epochStart.await(configuration.desired(), EPOCH_START_TIMEOUT);
+        }
+        return hasDiverged();
+    }
+
+    /** The replica's epoch if it is that epoch's source or leader, and otherwise 0. */
+    public long begunEpoch() {
+        Epoch wanted = configuration.desired().epoch();
+        boolean isSource = wanted.getSource().equals(self);
+        return folder.epoch() == wanted.getNumber() && (isSource || replica.isLeader()) ? wanted.getNumber() : 0;
     }
 
     /** Whether the replica is a desired voter according to a topology older than this version. */
@@ -137,6 +166,11 @@ public final class Members {
         return raft.storage().term();
     }
 
+    /** Keeps the log as the next report shows it; see {@link RaftMember#freezeLog}. */
+    public void freezeLog(Duration duration) {
+        raft.freezeLog(duration);
+    }
+
     /** Reports the replica's state. Including the last index of each term may read from the disk. */
     public ReplicaReport report(boolean withTerms) {
         // Read first, so that the leader's pending change refers to this topology version or a later one.
@@ -149,10 +183,19 @@ public final class Members {
                     .forEach((database, ownership) -> ownerships.putByDatabase(
                             database, ByteString.copyFrom(ownership.encoded().toArray())));
         }
+        if (withTerms && raft.isStarted()) {
+            LogId last = raft.lastEntry();
+            report.addAllTerms(Epochs.termEnds(last, raft::termAt))
+                    .addAllUncommitted(Epochs.uncommittedBatches(
+                            status.committedIndex(),
+                            last.getIndex(),
+                            index -> raft.entryAt(index).map(LogEntryCodec::recordOf)));
+        }
         return report.setVersion(version)
                 .setCommittedIndex(Math.max(status.committedIndex(), replica.leaderIndex()))
                 .setGroup(replica.group())
                 .setEpoch(folder.epoch())
+                .setOutgrownEpoch(outgrownEpoch)
                 .setIsLeader(status.isLeader())
                 .setIsServing(status.isServing())
                 .setIsStopped(status.problem().isPresent() || hasDiverged || !raft.isStarted())
@@ -173,8 +216,6 @@ public final class Members {
                 .setMemoryBytes(replica.memoryBytes())
                 .setSleepingBytes(replica.sleepingBytes())
                 .setMissingSegments(repair.status().missingSegments())
-                .addAllTerms(
-                        withTerms && raft.isStarted() ? Epochs.termEnds(raft.lastEntry(), raft::termAt) : List.of())
                 .build();
     }
 
@@ -202,7 +243,8 @@ public final class Members {
 
     /**
      * Why writes are refused here; null if they are not. They are refused in an epoch that a failover has ended, and
-     * while a new epoch has only its first voter, since one more lost disk would lose them.
+     * while a new epoch has only its first voter, since one more lost disk would lose them. So are those of an origin
+     * that has not learned of the failover, because it may have sent them to the old leader too.
      *
      * @param knownEpoch the newest epoch known to the write's origin
      */
@@ -214,6 +256,9 @@ public final class Members {
         Epoch epoch = wanted.epoch();
         if (knownEpoch > epoch.getNumber() || (epoch.getNumber() != 0 && folder.epoch() != epoch.getNumber())) {
             return "its replica predates a failover";
+        }
+        if (knownEpoch < folder.epoch()) {
+            return "the sending node has not learned of a failover yet";
         }
         boolean isOnlyCopy = epoch.getNumber() != 0
                 && epoch.getSource().equals(self)
@@ -239,7 +284,7 @@ public final class Members {
 
     /** Whether this node's own writes are accepted here; see {@link #refusal}. */
     public boolean mayWrite() {
-        return refusal(0) == null;
+        return refusal(folder.epoch()) == null;
     }
 
     /** Whether the replica has any entries of its group, applied or only logged. */
@@ -268,7 +313,9 @@ public final class Members {
             raft.campaignIfNew();
         }
         replacements.tick();
-        if (replica.isLeader()) {
+        if (hasDiverged) {
+            epochStart.poll(configuration.desired());
+        } else if (replica.isLeader()) {
             groupJoin.onElected();
         } else if (!replica.hasFailed()) {
             groupJoin.tick();
@@ -289,6 +336,7 @@ public final class Members {
         try {
             // A replica that is ahead of its node's topology waits until the node has learned the newer one again.
             if (hasDiverged
+                    || (outgrownEpoch != 0 && outgrownEpoch == epoch.getNumber())
                     || replica.hasFailed()
                     || folder.epoch() > configuration.desired().version()) {
                 return;
@@ -321,10 +369,21 @@ public final class Members {
             return;
         }
         LogId last = raft.lastEntry();
+        boolean isSource = epoch.getSource().equals(self) && Epochs.reaches(epoch, last);
         if (applier.hasRecoveredBeyond(last.getIndex())) {
             // The new epoch may reuse those indexes, and the applier would skip its entries as already applied.
             applier.stop("its state is ahead of its log, and the group was failed over: restart the node");
-        } else if (epoch.getSource().equals(self) && Epochs.reaches(epoch, last)) {
+        } else if (isSource && !Epochs.has(epoch, last.getTerm(), last.getIndex())) {
+            // The freeze has ended early, or an earlier version has started the failover. Other replicas would save the
+            // later entries as lost writes.
+            outgrownEpoch = epoch.getNumber();
+            LOG.warn(
+                    "group {} waits until its failover is corrected: it has recorded entry {} as the last, but this "
+                            + "node has entry {}. Repeat 'admin failover' if that is not running",
+                    replica.group(),
+                    epoch.getTerms(0).getIndex(),
+                    last.getIndex());
+        } else if (isSource) {
             LOG.warn(
                     "group {} continues from this node's entry {}, without its voters",
                     replica.group(),

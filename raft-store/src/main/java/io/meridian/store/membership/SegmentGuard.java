@@ -7,7 +7,7 @@ import io.meridian.store.raft.RaftConfiguration;
 import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.segment.repair.ReplicaRepair;
 import io.meridian.store.segment.repair.SegmentCopies;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -22,6 +22,10 @@ import java.util.function.Supplier;
  * <p>If the node has several databases, each may hold at most {@link #FAIR_SHARE_FACTOR} times the free memory. So the
  * largest is refused first, or evicts, and smaller ones keep room until they are as large. These are the dynamic
  * thresholds of Choudhury and Hahne, which need neither the number of databases nor the sizes of the others.
+ *
+ * <p>Limit (memory): Keys, values and scripts, by the engine's accounting | {limits.maxmemory} of the heap per node,
+ * and {databases.*.maxmemory} | The leader evicts keys of the database being written, or refuses the write with
+ * {@code OOM}
  */
 public final class MemoryBudget {
     /** A single large database can fill eight ninths of a node that it shares. */
@@ -33,13 +37,20 @@ public final class MemoryBudget {
     /** A node may exceed its limit by the limit divided by this, because eviction lags slightly behind writes. */
     private static final int SLACK_DIVISOR = 32;
 
-    /** Commands that Redis allows when memory is full may exceed the limit by the limit divided by this. */
+    /**
+     * Limit (memory): Overdraft: growth by commands that full memory does not refuse, such as {@code XREADGROUP}'s
+     * pending entries, or {@code RENAME} to a longer name | 1/{OVERDRAWN_DIVISOR} above the memory limit | Only
+     * commands that delete may change keys
+     */
     private static final int OVERDRAWN_DIVISOR = 4;
 
     /** A cache evicts keys for other databases only while it holds more than the limit divided by this. */
     private static final int CACHE_FLOOR_DIVISOR = 8;
 
-    /** Replaying the logs at startup may exceed the limit by the limit divided by this. */
+    /**
+     * Limit (storage): Peak memory of a node's groups since their last snapshots, which a restart needs again |
+     * 1/{REPLAY_DIVISOR} above {@code limits.maxmemory} | Groups that have shrunk take a snapshot
+     */
     private static final int REPLAY_DIVISOR = 16;
 
     /**

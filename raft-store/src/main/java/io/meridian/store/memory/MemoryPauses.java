@@ -28,7 +28,9 @@ public final class MemoryPauses {
             + " caught up or shrunk, or the node has a larger heap";
 
     /**
-     * The share of the heap that the replicas may use; up to the second figure if the configured limit is that high.
+     * Limit (storage): Replicas of a node that is catching up, each at a different point of its log | {HEAP_PERCENT} %
+     * of the heap, or a sixteenth above {@code limits.maxmemory} up to {HEAP_PERCENT_MAX} % | A learner is
+     * [paused](../operations.md#a-paused-replica) and frees its memory
      */
     static final int HEAP_PERCENT = 75;
 

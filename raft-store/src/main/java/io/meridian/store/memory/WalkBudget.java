@@ -13,7 +13,12 @@ import java.util.function.LongSupplier;
  * client, or makes no progress, is cancelled instead. Thread-safe.
  */
 public final class WalkBudget {
-    /** Old values may always use this share of the heap. */
+    /**
+     * Limit (storage): Old values of keys changed during snapshots, digests and exports, per node | {KEPT_PERCENT} % of
+     * the heap, or what the keys leave of {HELD_PERCENT_MAX} %, whichever is more | Writes wait for the snapshot or
+     * digest to advance. An export is cancelled, and so is a snapshot or digest that made no progress for
+     * {STALLED_NANOS}
+     */
     private static final int KEPT_PERCENT = 5;
 
     /** They may use more while they and the node's keys together stay within this share. */

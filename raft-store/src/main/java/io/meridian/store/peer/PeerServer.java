@@ -31,7 +31,12 @@ public final class PeerServer implements AutoCloseable {
      */
     private static final int CALLS_PER_CONNECTION_MAX = 16;
 
+    /**
+     * Limit (peers): Input to the peer port before a valid handshake | {HEADER_BYTES_MAX} of headers | Refused before
+     * any message is read
+     */
     private static final int HEADER_BYTES_MAX = 8 * 1024;
+
     private static final long IDLE_SECONDS_MAX = 60;
 
     private final Server server;

@@ -13,7 +13,11 @@ import java.util.function.LongSupplier;
  * A connection per request would add the most load when the nodes are already too slow. Thread-safe.
  */
 public final class PollChannels implements AutoCloseable {
-    /** A connection is closed once it has been unused, or has left all requests unanswered, for this long. */
+    /**
+     * Limit (peers): Connections for the join requests of replicas that are stale or change their role | One per other
+     * node, for all groups; {PeerServer.CALLS_PER_CONNECTION_MAX} requests at a time | Further requests wait. The
+     * connection is closed after {QUIET_NANOS_MAX} without an answer
+     */
     private static final long QUIET_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private static final int ANSWER_BYTES_MAX = 64 * 1024;

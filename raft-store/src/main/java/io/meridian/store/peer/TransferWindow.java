@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.store.snapshot;
+package io.meridian.store.peer;
 
 import java.util.concurrent.TimeUnit;
 
 /**
- * The congestion window of a snapshot transfer: just enough chunks in flight to fill the link.
+ * The congestion window of a file transfer: just enough chunks in flight to fill the link.
  *
  * <p>A chunk that takes longer than the fastest one was queued somewhere, and delays other traffic, including Raft's
  * entries and heartbeats. The window therefore grows only while that queueing delay is short (LEDBAT, RFC 6817).
  */
 final class TransferWindow {
-    /** Enough for 100 MiB/s with 1 MiB chunks and a round trip of 150 ms. */
+    /**
+     * Limit (peers): Snapshot chunks in flight to one replica | {CHUNKS_MAX} of {PartialSnapshot.CHUNK_BYTES} | No
+     * further chunk is requested
+     *
+     * <p>Enough for 100 MiB/s with 1 MiB chunks and a round trip of 150 ms.
+     */
     static final int CHUNKS_MAX = 16;
 
     private static final int INITIAL_CHUNKS = 2;

@@ -27,13 +27,20 @@ public record TransportOptions(
         Duration keepAlive,
         Duration keepAliveTimeout) {
     private static final int MIB = 1 << 20;
+    /**
+     * Limit (peers): Raft stream; unacknowledged entries for one remote node's learners | {QUEUED_BYTES_MAX} each | The
+     * call fails, and Raft retries
+     */
+    private static final long QUEUED_BYTES_MAX = 128L * MIB;
+
+    private static final Duration SILENCE = Duration.ofSeconds(5);
 
     public static TransportOptions defaults() {
         return new TransportOptions(
                 72 * MIB,
-                128L * MIB,
+                QUEUED_BYTES_MAX,
                 Duration.ofSeconds(5),
-                Duration.ofSeconds(5),
+                SILENCE,
                 Duration.ofMillis(50),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(10),

@@ -29,7 +29,12 @@ public final class TransportThreads implements AutoCloseable {
     private static final int FILE_THREADS = 4;
     private static final int INSTALL_THREADS = 64;
     private static final int QUEUED_MAX = 16_384;
-    /** Enough for a node with a dozen peers: one loop for the entries to each, and one for each incoming connection. */
+    /**
+     * Limit (peers): Peer connections with a dedicated thread | {DEDICATED_MAX} | They share threads, and entries take
+     * slightly longer
+     *
+     * <p>Enough for a node with a dozen peers: one loop for the entries to each, and one for each incoming connection.
+     */
     private static final int DEDICATED_MAX = 64;
 
     private final DedicatedLoops dedicated;

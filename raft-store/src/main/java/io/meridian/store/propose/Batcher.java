@@ -8,7 +8,7 @@ import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.propose.Proposal.PendingBatch;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -3,7 +3,7 @@ package io.meridian.store.raft;
 
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.store.state.AppliedState;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.function.Consumer;
 
 /** One replica's applied index, and the waiters for later indexes. Thread-safe. */

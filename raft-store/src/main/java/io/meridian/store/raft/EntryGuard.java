@@ -223,6 +223,6 @@ public final class EntryGuard {
                 + folder.directory()
                 + " still has those writes and may be the last copy: keep it. To continue from it, "
                 + "stop the voters that bootstrapped again, move their data directories aside, and "
-                + "restart this node: see 'Two incarnations' in docs/members.md";
+                + "restart this node: see 'Two incarnations' in docs/operations/members.md";
     }
 }

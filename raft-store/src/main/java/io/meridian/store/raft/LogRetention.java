@@ -28,6 +28,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>For each of the {@link RetentionFloors} a replica retains the last snapshot at or before it. It also retains the
  * first one after it, so that a floor that always lags still reaches a later snapshot. Past the bound, the oldest goes.
+ *
+ * <p>Limit (backups): Log retained for the archive and for other regions, per replica | {raft.retained-log-bytes}, at
+ * least as for a lagging replica, with up to two older snapshots for each; less if disk space is short | The archive
+ * has a gap, and a new backup is taken. After a failover, the lost writes are
+ * [incomplete](../runbooks.md#incomplete-lost-writes)
  */
 public final class LogRetention {
     private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);

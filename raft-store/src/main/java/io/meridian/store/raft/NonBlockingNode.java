@@ -12,10 +12,14 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.Utils;
 import com.google.protobuf.Message;
 import io.meridian.store.handoff.CallerRunsQueue;
@@ -31,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +69,7 @@ class NonBlockingNode extends NodeImpl {
 
     private final RandomGenerator random;
     private final ElectionBackoff backoff;
+    private final BooleanSupplier isFrozen;
 
     // The last leader contact for which a silence timer was set.
     private final AtomicLong watchedMillis = new AtomicLong(Long.MIN_VALUE);
@@ -81,8 +87,11 @@ class NonBlockingNode extends NodeImpl {
         void close();
     }
 
-    NonBlockingNode(String group, PeerId replica, RandomGenerator random, int electionTimeoutMillis) {
+    /** @param isFrozen see {@link RaftMember#freezeLog} */
+    NonBlockingNode(
+            String group, PeerId replica, RandomGenerator random, int electionTimeoutMillis, BooleanSupplier isFrozen) {
         super(group, replica);
+        this.isFrozen = isFrozen;
         this.random = random;
         this.backoff = new ElectionBackoff(electionTimeoutMillis);
     }
@@ -200,6 +209,54 @@ class NonBlockingNode extends NodeImpl {
         return leader != null && !leader.isEmpty();
     }
 
+    /** Rejects entries while the log is frozen. JRaft appends them under the same lock. */
+    @Override
+    public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+        if (request.getEntriesCount() == 0) {
+            return append(request, done);
+        }
+        writeLock.lock();
+        try {
+            return isFrozen.getAsBoolean()
+                    ? RpcFactoryHelper.responseFactory()
+                            .newResponse(
+                                    AppendEntriesResponse.getDefaultInstance(),
+                                    RaftError.EBUSY,
+                                    "its log is frozen for a failover")
+                    : append(request, done);
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    private @Nullable Message append(AppendEntriesRequest request, RpcRequestClosure done) {
+        Message response = super.handleAppendEntriesRequest(request, done);
+        if (!(response instanceof AppendEntriesResponse rejection)
+                || rejection.getSuccess()
+                || rejection.getTerm() != request.getTerm()) {
+            return response;
+        }
+        LogManager log = (LogManager) LOG_MANAGER.get(this);
+        long compacted = log.getFirstLogIndex() - 1;
+        // Either the snapshot ends there, or it includes the log's first entry.
+        long oldest = compacted == 0 || log.getTerm(compacted) != 0 ? compacted : compacted + 1;
+        Optional<AppendEntriesRequest> rest = CompactedEntries.skip(request, new LogId(oldest, log.getTerm(oldest)));
+        return rest.isPresent() ? super.handleAppendEntriesRequest(rest.get(), done) : response;
+    }
+
+    /** Waits until the entries that were accepted before a freeze are in the log. */
+    void awaitAppends() {
+        hold(readLock).close();
+    }
+
+    /** A replica with a frozen log must not win an election, because a new leader appends an entry. */
+    @Override
+    public void handleRequestVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
+        if (!isFrozen.getAsBoolean()) {
+            super.handleRequestVoteResponse(voter, term, response);
+        }
+    }
+
     @Override
     public Message handlePreVoteRequest(RequestVoteRequest request) {
         backoff.preVoted(request.getTerm());
@@ -210,7 +267,7 @@ class NonBlockingNode extends NodeImpl {
     @Override
     public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
         if (response.getGranted()) {
-            if (hasLeader()) {
+            if (hasLeader() || isFrozen.getAsBoolean()) {
                 return;
             }
             backoff.preVoted(term + 1);

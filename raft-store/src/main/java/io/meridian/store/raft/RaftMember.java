@@ -19,12 +19,13 @@ import io.meridian.store.logstorage.StorageCallbacks;
 import io.meridian.store.logstorage.WakingLog;
 import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.state.AppliedState;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.PeerTransport;
 import io.meridian.store.transport.SpareVoters;
 import io.meridian.store.transport.TransportNodeOptions;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -80,6 +81,9 @@ public final class RaftMember implements Supplier<Node> {
     private volatile boolean isClosed;
     // Whether the log had entries when Raft was last stopped for a restart.
     private volatile boolean hadEntries;
+    private volatile @Nullable Freeze freeze;
+
+    private record Freeze(long epoch, long untilNanos) {}
 
     public RaftMember(
             StoreContext context,
@@ -142,7 +146,25 @@ public final class RaftMember implements Supplier<Node> {
     }
 
     private NonBlockingNode newNode() {
-        return new NonBlockingNode(raftName, self(), random, tuning.electionTimeoutMillis());
+        return new NonBlockingNode(raftName, self(), random, tuning.electionTimeoutMillis(), this::isFrozen);
+    }
+
+    /**
+     * Keeps the log as it is for a time, or until the replica enters another epoch: it accepts no entries or snapshots,
+     * and wins no election. Replaces an earlier freeze.
+     */
+    public void freezeLog(Duration duration) {
+        freeze = new Freeze(folder.epoch(), clock.nanos() + duration.toNanos());
+        try {
+            node.awaitAppends();
+        } catch (IllegalStateException waits) {
+            LOG.warn("group {}: its log may still get the entries in progress: {}", group, waits.getMessage());
+        }
+    }
+
+    private boolean isFrozen() {
+        Freeze last = freeze;
+        return last != null && last.epoch() == folder.epoch() && clock.nanos() - last.untilNanos() < 0;
     }
 
     @Override
@@ -543,6 +565,9 @@ public final class RaftMember implements Supplier<Node> {
 
         @Override
         public boolean accepts(Path snapshot) throws IOException {
+            if (isFrozen()) {
+                throw new IOException("the log is frozen for a failover");
+            }
             return guard.isContinuedBy(applier.incarnationOf(snapshot));
         }
 

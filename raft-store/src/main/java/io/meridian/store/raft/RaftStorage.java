@@ -18,7 +18,7 @@ import io.meridian.store.logstorage.TailLogStorage;
 import io.meridian.store.snapshot.ChecksummedSnapshots;
 import io.meridian.store.snapshot.RetainedSnapshots;
 import io.meridian.store.snapshot.SnapshotInbox;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -39,8 +39,8 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
     // The replica's term. Raised before it is persisted, and so before any vote is cast in it.
     private volatile long term;
 
-    public RaftStorage() {
-        this(new StorageCallbacks() {}, null, null, () -> true, NodeClock.ofSystem());
+    public RaftStorage(NodeClock clock) {
+        this(new StorageCallbacks() {}, null, null, () -> true, clock);
     }
 
     /**
@@ -168,7 +168,7 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
 
     private final class Votes extends VoteFile {
         Votes(Path directory) {
-            super(directory, callbacks::initialTerm, reason -> problem = reason);
+            super(directory, callbacks::initialTerm, reason -> problem = reason, nodeClock);
         }
 
         @Override

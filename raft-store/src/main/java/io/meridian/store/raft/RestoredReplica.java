@@ -17,6 +17,7 @@ import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.RestoredState;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.log.Folders;
 import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.ChecksummedSnapshots;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
@@ -30,6 +31,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -236,11 +238,17 @@ public final class RestoredReplica {
         if (!snapshots.init(null)) {
             throw new IOException("the folder for snapshots cannot be created");
         }
+        // The installation moves its files. It gets links, so that it can be repeated after a crash.
+        Path links = restored.file().resolveSibling("links");
+        Folders.deleteAll(links);
+        Files.createDirectory(links);
+        List<Path> sleepers = new ArrayList<>();
+        for (Path sleeper : restored.sleepers()) {
+            sleepers.add(Files.createLink(links.resolve(sleeper.getFileName()), sleeper));
+        }
+        Path file = Files.createLink(links.resolve(restored.file().getFileName()), restored.file());
         snapshots
-                .install(
-                        new Description(meta.build(), Description.ofFile(bytes, checksum)),
-                        restored.file(),
-                        restored.sleepers())
+                .install(new Description(meta.build(), Description.ofFile(bytes, checksum)), file, sleepers)
                 .close();
     }
 }

@@ -26,7 +26,12 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotOffers {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotOffers.class);
 
-    /** How long a snapshot stays open after a request. The peer fetches the files of sleeping databases meanwhile. */
+    /**
+     * Limit (storage): Snapshots held open for peers that have lost a sleeping database's file | One per peer and
+     * group, for at most {OPEN_SECONDS * 2} after its last request | Closed
+     *
+     * <p>The peer fetches the files of sleeping databases meanwhile.
+     */
     private static final long OPEN_SECONDS = 60;
 
     private final StoreContext context;

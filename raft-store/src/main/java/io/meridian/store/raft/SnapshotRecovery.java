@@ -7,9 +7,12 @@ import io.meridian.engine.database.SleepingKeys;
 import io.meridian.proto.SnapshotChunk;
 import io.meridian.proto.SnapshotRequest;
 import io.meridian.proto.StorePeerGrpc;
+import io.meridian.rpc.Broadcast;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.Folders;
+import io.meridian.store.peer.FileFetcher;
+import io.meridian.store.peer.FileFetcher.Range;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileSource;
 import io.meridian.store.sleep.SleepFolder;
@@ -22,11 +25,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,6 @@ public final class SnapshotRecovery {
 
     /** A peer may have to save a snapshot before it sends the first chunk. */
     static final long ANSWER_SECONDS = 120;
-
-    private static final long POLL_MILLIS = 100;
 
     private final StoreContext context;
     private final String group;
@@ -132,28 +131,34 @@ public final class SnapshotRecovery {
                 .setHello(context.transport().self().helloTo(peer))
                 .setGroup(group)
                 .setMinIndex(state.visibleIndex());
-        SnapshotChunk first = ask(channel, request.build());
-        if (first.getIndex() < request.getMinIndex()) {
-            throw new IOException("it has none that covers entry " + request.getMinIndex());
-        }
-        // Either condition makes this log and the snapshot parts of one history (Raft's log matching property).
-        if (raft.termAt(first.getIndex()) != first.getTerm() && raft.lastEntry().getTerm() != first.getTerm()) {
-            throw new IOException("this replica's log has no entry of its term yet");
-        }
+        FileFetcher<SnapshotChunk> fetcher = FileFetcher.sequential(
+                context.clock(),
+                SleepFileSource.CHUNK_BYTES,
+                sleep::isStopped,
+                chunk -> Broadcast.unary(reply -> StorePeerGrpc.newStub(channel)
+                        .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+                        .readSnapshot(request.setOffset(chunk.offset()).build(), reply)));
+        SnapshotChunk.Builder first = SnapshotChunk.newBuilder();
         CRC32C checksum = new CRC32C();
         try (OutputStream out = new CheckedOutputStream(Files.newOutputStream(file), checksum)) {
-            while (request.getOffset() < first.getLength()) {
-                SnapshotChunk chunk = request.getOffset() == 0 ? first : ask(channel, request.build());
-                if (chunk.getIndex() != first.getIndex() || chunk.getData().isEmpty()) {
+            fetcher.fetch(List.of(Range.untilEnd(SnapshotFiles.FILE)), (chunk, answer) -> {
+                if (chunk.offset() == 0) {
+                    requireContinuesLog(answer, request.getMinIndex());
+                    first.mergeFrom(answer);
+                }
+                long left = first.getLength() - chunk.offset();
+                if (answer.getIndex() != first.getIndex() || answer.getData().size() < Math.min(left, chunk.length())) {
                     throw new IOException("it has stopped sending");
                 }
-                long left = first.getLength() - request.getOffset();
                 if (!context.disk().hasSpaceToReceive(left, raft.configuration().shouldVote())) {
                     throw new IOException("too little space is left on the disk");
                 }
-                chunk.getData().writeTo(out);
-                request.setOffset(request.getOffset() + chunk.getData().size());
-            }
+                answer.getData().writeTo(out);
+                return left > chunk.length();
+            });
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node is stopping");
         }
         if (!HexFormat.of().toHexDigits((int) checksum.getValue()).equals(first.getChecksum())) {
             throw new IOException("its checksum is wrong");
@@ -161,23 +166,14 @@ public final class SnapshotRecovery {
         return first.getIndex();
     }
 
-    private SnapshotChunk ask(ManagedChannel channel, SnapshotRequest request) throws IOException {
-        Future<SnapshotChunk> answer = StorePeerGrpc.newFutureStub(channel)
-                .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .readSnapshot(request);
-        while (true) {
-            try {
-                return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException _) {
-                if (sleep.isStopped()) {
-                    throw new IOException("the replica has stopped");
-                }
-            } catch (ExecutionException failed) {
-                throw new IOException(String.valueOf(failed.getCause()), failed);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the node is stopping");
-            }
+    private void requireContinuesLog(SnapshotChunk offered, long minIndex) throws IOException {
+        if (offered.getIndex() < minIndex) {
+            throw new IOException("it has none that covers entry " + minIndex);
+        }
+        // Either condition makes this log and the snapshot parts of one history (Raft's log matching property).
+        if (raft.termAt(offered.getIndex()) != offered.getTerm()
+                && raft.lastEntry().getTerm() != offered.getTerm()) {
+            throw new IOException("this replica's log has no entry of its term yet");
         }
     }
 

@@ -13,8 +13,9 @@ import io.meridian.store.snapshot.LogSinceSnapshot;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.DatabaseWalk;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +42,8 @@ public final class SnapshotSchedule {
 
     /** After a walk was refused, no digest starts for this long; the walk's caller retries much sooner. */
     private static final long WALK_PRIORITY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long WALK_RETRY_MILLIS = 2;
 
     /** The least time between a snapshot and the next one that only records sleeping databases. */
     private static final long SLEPT_MILLIS = 30_000;
@@ -195,6 +198,20 @@ public final class SnapshotSchedule {
     /** Whether a snapshot is in progress, from before its walk starts until its files are in place. */
     public boolean isSaving() {
         return isSaving.get();
+    }
+
+    /** See {@code Replica.awaitWalk}. */
+    public Optional<DatabaseWalk> awaitWalk(int database, Duration timeout, Runnable check)
+            throws InterruptedException {
+        long startNanos = nodeClock.nanos();
+        while (true) {
+            check.run();
+            Optional<DatabaseWalk> started = walk(database);
+            if (started.isPresent() || nodeClock.nanos() - startNanos > timeout.toNanos()) {
+                return started;
+            }
+            nodeClock.sleep(WALK_RETRY_MILLIS); // polls: signalling the end of each entry would slow down the applier
+        }
     }
 
     /** See {@code Replica.walk}. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.read;
 
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 
 /**
  * Detects a replica that applies nothing for a while although its leader has moved on.

@@ -10,7 +10,7 @@ import io.meridian.store.raft.EntryGuard;
 import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.RaftConfiguration;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica.ReadCompletion;
 import io.meridian.engine.entry.Replica.ReadPosition;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;

@@ -11,7 +11,7 @@ import io.meridian.rpc.ReconnectingStream;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.time.ClockOffset;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +23,12 @@ import org.slf4j.LoggerFactory;
 public final class ProbeLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeLink.class);
     private static final int ANSWER_BYTES_MAX = 1 << 20;
-    /** The most unanswered probes: enough for a round trip of three seconds. */
+    /**
+     * Limit (peers): Unanswered staleness probes to one leader | {UNANSWERED_MAX} | Probing pauses. The connection is
+     * replaced only after {TransportOptions.SILENCE} without any answer
+     *
+     * <p>That is enough for a round trip of three seconds.
+     */
     private static final int UNANSWERED_MAX = 32;
 
     /** After a silent stream, the next one may be silent twice as long, up to this factor, during its first minute. */

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.ReplicaCounters;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A round is valid only for reads that were waiting before it started. Thread-safe.
  */
 public final class ReadIndexes {
-    /** Further reads are rejected. The limit is far above the number of connections that a node has. */
+    /**
+     * Limit (waiting): Linearizable reads waiting for a majority | {WAITING_MAX} | Refused, and retried
+     *
+     * <p>The limit is far above the number of connections that a node has.
+     */
     private static final int WAITING_MAX = 100_000;
 
     private static final byte[] NO_CONTEXT = new byte[0];

@@ -21,7 +21,11 @@ final class FileSystemDisk implements SegmentDisk {
     /** The JDK passes each read through a direct buffer of its size, which the thread then keeps. */
     private static final int READ_BYTES_MAX = 256 << 10;
 
-    /** Concurrent syncs share the file system's journal commits, and the round trips of a network volume. */
+    /**
+     * Limit (segments): Concurrent syncs of files, per snapshot | {CONCURRENT_SYNCS} | They wait
+     *
+     * <p>Concurrent syncs share the file system's journal commits, and the round trips of a network volume.
+     */
     private static final int CONCURRENT_SYNCS = 16;
 
     private final Path folder;

@@ -3,7 +3,7 @@ package io.meridian.store.segment;
 
 import io.meridian.engine.segment.Segment;
 import io.meridian.store.segment.SegmentOwner.Listing;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.meridian.store.segment;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.SegmentReader;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -33,12 +33,18 @@ import org.slf4j.LoggerFactory;
 public final class NodeSegments implements SegmentReader {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSegments.class);
 
+    /** Limit (segments): Idle open files, per node | {IDLE_FILES_MAX} | The least recently used one is closed */
     private static final int IDLE_FILES_MAX = 1_024;
 
     /** How many files outside the replicas are remembered, so that each chunk need not scan its file again. */
     private static final int SET_ASIDE_MAX = 16;
 
-    /** About 14 MB of heap, which index 32 GiB at the full density. */
+    /**
+     * Limit (segments): Offset and time indexes, per node | {CHECKPOINTS_MAX} entries, about 14 MB | Every second entry
+     * is dropped, and reads scan further
+     *
+     * <p>They index 32 GiB at the full density.
+     */
     static final int CHECKPOINTS_MAX = 1 << 18;
 
     private final NodeClock clock;

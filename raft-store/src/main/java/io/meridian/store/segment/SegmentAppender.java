@@ -4,7 +4,7 @@ package io.meridian.store.segment;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.store.files.DiskWrite;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -32,12 +32,16 @@ public final class SegmentAppender {
 
     private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final int BUFFER_BYTES = 256 << 10;
+    /**
+     * Limit (segments): Wait of a read for the applier to write what it has seen | {WAIT_SECONDS} | The bytes count as
+     * missing
+     */
     private static final long WAIT_SECONDS = 5;
 
     private final SegmentFiles files;
     private final SegmentOwner owner;
     private final NodeClock clock;
-    private final DiskWrite inProgress = new DiskWrite();
+    private final DiskWrite inProgress;
     private final AtomicInteger waiters = new AtomicInteger();
 
     /** Odd from the start of an entry until its batches are written. */
@@ -57,6 +61,8 @@ public final class SegmentAppender {
         this.owner = owner;
         this.clock = clock;
         this.loggedNanos = clock.nanos() - LOG_NANOS;
+
+        this.inProgress = new DiskWrite(clock);
     }
 
     /** Call it before an entry changes the state, and {@link #endEntry} afterwards, whatever happens. */

@@ -4,7 +4,7 @@ package io.meridian.store.segment;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.Segment;
 import io.meridian.store.segment.LocalReads.Run;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

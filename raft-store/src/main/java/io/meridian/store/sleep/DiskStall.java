@@ -2,7 +2,7 @@
 package io.meridian.store.sleep;
 
 import io.meridian.store.files.DiskSpace;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -16,7 +16,7 @@ import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.StateMemory;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -311,7 +310,7 @@ public final class ReplicaSleep implements Residency.Host {
     boolean sleepForRoom(int database, Urgency urgency) {
         Long since = wokenNanos.get(database);
         if (since != null) {
-            LockSupport.parkNanos(WOKEN_NANOS - (clock.nanos() - since));
+            clock.park(WOKEN_NANOS - (clock.nanos() - since));
         }
         return sleep(database, null, urgency).isEmpty();
     }
@@ -386,7 +385,8 @@ public final class ReplicaSleep implements Residency.Host {
     void writeCopy(SleepingKeys wanted) throws IOException {
         Optional<Departure> departure =
                 state.read(held -> Optional.ofNullable(held.residency().beginSleep(wanted.database())));
-        if (departure.isPresent() && departure.get().stub(wanted.digest()).standsForSameKeys(wanted)) {
+        if (departure.isPresent()
+                && SleepFileClient.standForSameKeys(departure.get().stub(wanted.digest()), wanted)) {
             fileFor(wanted.database(), departure.get(), Urgency.LOW).ifPresent(file -> folder.release(file, true));
         }
     }

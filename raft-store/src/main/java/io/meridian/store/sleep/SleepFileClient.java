@@ -3,15 +3,19 @@ package io.meridian.store.sleep;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.topic.model.TopicSummary;
 import io.meridian.proto.SleepFileChunk;
 import io.meridian.proto.SleepFileRequest;
 import io.meridian.proto.StorePeerGrpc;
+import io.meridian.rpc.Broadcast;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.StoreContext;
+import io.meridian.store.peer.FileFetcher;
+import io.meridian.store.peer.FileFetcher.Range;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,6 +29,11 @@ public record SleepFileClient(StoreContext context, Supplier<Membership> members
 
     /** A peer may have to write the file before it sends the first chunk. */
     private static final long ANSWER_SECONDS = 20;
+
+    /** Whether two stubs are equal but for what a request leaves out. */
+    static boolean standForSameKeys(SleepingKeys one, SleepingKeys other) {
+        return TopicSummary.withoutSegments(one).equals(TopicSummary.withoutSegments(other));
+    }
 
     @Override
     public List<String> nodes() {
@@ -42,24 +51,32 @@ public record SleepFileClient(StoreContext context, Supplier<Membership> members
         }
         ByteWriter encoded = new ByteWriter(64);
         // The peer identifies the file by the digest, and each request repeats the stub.
-        stub.withSegments(List.of()).writeTo(encoded);
+        TopicSummary.withoutSegments(stub).writeTo(encoded);
         SleepFileRequest.Builder request = SleepFileRequest.newBuilder()
                 .setHello(context.transport().self().helloTo(peer))
                 .setGroup(group)
                 .setStub(ByteString.copyFrom(encoded.toArray()));
-        try {
-            while (true) {
-                SleepFileChunk chunk = StorePeerGrpc.newBlockingStub(channel)
+        FileFetcher<SleepFileChunk> fetcher = FileFetcher.sequential(
+                context.clock(),
+                CHUNK_BYTES,
+                () -> false,
+                chunk -> Broadcast.unary(reply -> StorePeerGrpc.newStub(channel)
                         .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
-                        .readSleepFile(request.build());
-                out.accept(Bytes.of(chunk.getData().toByteArray()));
-                request.setOffset(request.getOffset() + chunk.getData().size());
-                if (chunk.getData().size() < CHUNK_BYTES) {
-                    return chunk.getIsFound();
+                        .readSleepFile(request.setOffset(chunk.offset()).build(), reply)));
+        try {
+            fetcher.fetch(List.of(Range.untilEnd(stub.fileName())), (chunk, answer) -> {
+                if (!answer.getIsFound()) {
+                    throw new IOException("it has no intact copy");
                 }
-            }
-        } catch (StatusRuntimeException failed) {
-            LOG.info("group {}: node {} does not send {}: {}", group, peer, stub.fileName(), failed.getStatus());
+                out.accept(Bytes.of(answer.getData().toByteArray()));
+                return answer.getData().size() == chunk.length();
+            });
+            return true;
+        } catch (IOException failed) {
+            LOG.info("group {}: node {} does not send {}: {}", group, peer, stub.fileName(), failed.getMessage());
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
             return false;
         } finally {
             channel.shutdownNow();

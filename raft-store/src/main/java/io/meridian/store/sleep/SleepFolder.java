@@ -5,7 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.database.SleepingKeys;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -44,7 +44,12 @@ import org.slf4j.LoggerFactory;
 public final class SleepFolder {
     private static final Logger LOG = LoggerFactory.getLogger(SleepFolder.class);
 
-    /** How long an outdated file stays, for a peer that finds its own copy damaged when it applies the same write. */
+    /**
+     * Limit (storage): Outdated files of sleeping databases, kept for lagging peers | {KEPT_NANOS} | Deleted; sooner if
+     * the disk is short of space
+     *
+     * <p>A peer may find its own copy damaged when it applies the same write.
+     */
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final Pattern DATABASE_OF_FILE = Pattern.compile("(?:db|tmp)-([0-9]{1,9})-.*");

@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,6 @@ public final class SleepGate implements Sleepers {
     private final ExpiryWaits expiry;
     private final Batcher batcher;
     private final LongFunction<@Nullable String> refusal;
-    private final LongSupplier ownEpoch;
 
     private final ParkedBatches parked = new ParkedBatches();
     private final AtomicLong parkedBytes = new AtomicLong();
@@ -46,15 +44,13 @@ public final class SleepGate implements Sleepers {
             ReplicaSleep sleep,
             ExpiryWaits expiry,
             Batcher batcher,
-            LongFunction<@Nullable String> refusal,
-            LongSupplier ownEpoch) {
+            LongFunction<@Nullable String> refusal) {
         this.context = context;
         this.commands = context.commands();
         this.sleep = sleep;
         this.expiry = expiry;
         this.batcher = batcher;
         this.refusal = refusal;
-        this.ownEpoch = ownEpoch;
     }
 
     @Override
@@ -109,18 +105,12 @@ public final class SleepGate implements Sleepers {
                 : Set.of();
         List<CompletableFuture<?>> before = parked.predecessorsOf(batch);
         if (before.isEmpty() && needed.isEmpty()) {
-            batcher.submit(waiting, refusalOf(batch, batch.epoch()));
+            batcher.submit(waiting, refusal.apply(batch.epoch()));
         } else if (parkedBytes.get() >= context.tuning().waitingBytesMax()) {
             batcher.submit(waiting, "busy");
         } else {
             park(waiting, needed, CompletableFuture.allOf(before.toArray(CompletableFuture<?>[]::new)));
         }
-    }
-
-    private @Nullable String refusalOf(CommandBatch batch, long epoch) {
-        return batch.hasSigned() && epoch < ownEpoch.getAsLong()
-                ? "the signature was recorded before a failover"
-                : refusal.apply(epoch);
     }
 
     private void park(PendingBatch waiting, Set<Integer> needed, CompletableFuture<?> before) {
@@ -142,7 +132,7 @@ public final class SleepGate implements Sleepers {
         CompletableFuture<?> passed = ready.thenRun(() -> {
             parkedBytes.addAndGet(-waiting.bytes);
             Callbacks.run(() -> batcher.submit(
-                    failures.isEmpty() ? waiting : refusing(waiting, attempt, failures), refusalOf(batch, epoch)));
+                    failures.isEmpty() ? waiting : refusing(waiting, attempt, failures), refusal.apply(epoch)));
         });
         parked.add(batch, attempt, passed);
     }

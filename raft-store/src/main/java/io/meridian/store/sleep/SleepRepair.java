@@ -11,7 +11,7 @@ import io.meridian.proto.SleepFileChunk;
 import io.meridian.proto.SleepFileRequest;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.files.ReplicaFolder;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,7 +126,7 @@ public final class SleepRepair {
             return false;
         }
         while (!sleep.isStopped() && clock.nanos() - sinceNanos < GIVEN_UP_NANOS) {
-            LockSupport.parkNanos(PAUSE_NANOS);
+            clock.park(PAUSE_NANOS);
         }
         return !sleep.isStopped();
     }
@@ -301,7 +300,7 @@ public final class SleepRepair {
             return true;
         }
         SleepingKeys own = sleep.stubOf(stub.database());
-        if (own != null && own.standsForSameKeys(stub)) {
+        if (own != null && SleepFileClient.standForSameKeys(own, stub)) {
             report(own, problem.get());
             return false;
         }

@@ -10,7 +10,7 @@ import io.meridian.store.common.Histogram;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.sleep.ReplicaSleep.Urgency;
 import io.meridian.store.state.StateMemory;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
@@ -49,7 +48,11 @@ public final class SleepScheduler {
     /** Caches leave the limit divided by this free beside the databases in use, because eviction lags behind writes. */
     private static final int MARGIN_DIVISOR = 16;
 
-    /** A wake may exceed the limit if nothing else can sleep, up to this share of the heap. */
+    /**
+     * Limit (memory): Resident keys of databases that can [sleep](../concepts/isolation.md#sleeping-databases) |
+     * {@code limits.maxmemory}; {HEAP_PERCENT_MAX} % of the heap for a wake when nothing else can sleep | The least
+     * recently used databases sleep; {@code OOM}
+     */
     private static final int HEAP_PERCENT_MAX = 80;
 
     /** The heap that a database takes apart from its keys, asleep or not: its record, routes and statistics. */
@@ -409,7 +412,7 @@ public final class SleepScheduler {
                 replica.stall().record(bytesToWriteFor(bytes));
             }
             // Another wake may end, and its database can then sleep; or the disk may get space.
-            LockSupport.parkNanos(canWrite() ? PAUSE_NANOS : 50 * PAUSE_NANOS);
+            clock.park(canWrite() ? PAUSE_NANOS : 50 * PAUSE_NANOS);
         }
     }
 

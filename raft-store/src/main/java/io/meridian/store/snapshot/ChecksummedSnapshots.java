@@ -161,7 +161,8 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
         if (!inbox.isOpen()) {
             return null;
         }
-        SnapshotInstaller transfer = new SnapshotInstaller(this, inbox, options, copying.getRaftClientService(), uri);
+        SnapshotInstaller transfer =
+                new SnapshotInstaller(this, inbox, options, SnapshotSender.at(uri, copying.getRaftClientService()));
         transfer.start();
         return transfer;
     }

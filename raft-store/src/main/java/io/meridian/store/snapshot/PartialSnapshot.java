@@ -4,6 +4,7 @@ package io.meridian.store.snapshot;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
+import io.meridian.store.peer.FileFetcher.Range;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -89,36 +92,30 @@ public final class PartialSnapshot {
         return bytes;
     }
 
-    /** The first missing chunk at or after this one; -1 if there is none. */
-    int missingFrom(int chunk) {
-        int missing = arrived.nextClearBit(chunk);
-        return missing < chunks ? missing : -1;
+    /** The chunks that have not arrived. */
+    List<Range> missing() {
+        return IntStream.range(0, chunks)
+                .filter(chunk -> !arrived.get(chunk))
+                .mapToLong(chunk -> (long) chunk * CHUNK_BYTES)
+                .mapToObj(offset -> new Range(SnapshotFiles.FILE, offset, Math.min(CHUNK_BYTES, bytes - offset)))
+                .toList();
     }
 
     /** The number of bytes received. */
     long arrivedBytes() {
-        return missingFrom(0) < 0 ? bytes : (long) arrived.cardinality() * CHUNK_BYTES;
-    }
-
-    long offsetOf(int chunk) {
-        return (long) chunk * CHUNK_BYTES;
-    }
-
-    int lengthOf(int chunk) {
-        return (int) Math.min(CHUNK_BYTES, bytes - offsetOf(chunk));
+        return bytes - missing().stream().mapToLong(Range::length).sum();
     }
 
     FileChannel open() throws IOException {
         return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
-    /** Writes a chunk of {@link #lengthOf} bytes at its offset. */
-    void write(FileChannel file, int chunk, ByteBuffer content) throws IOException {
-        long at = offsetOf(chunk);
-        while (content.hasRemaining()) {
+    /** Writes one of the {@link #missing} chunks. */
+    void write(FileChannel file, long offset, ByteBuffer content) throws IOException {
+        for (long at = offset; content.hasRemaining(); ) {
             at += file.write(content, at);
         }
-        arrived.set(chunk);
+        arrived.set((int) (offset / CHUNK_BYTES));
     }
 
     /** Whether the content matches the sender's metadata. The file must be complete. */

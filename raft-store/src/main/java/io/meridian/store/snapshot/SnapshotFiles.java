@@ -19,7 +19,7 @@ import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
 import io.meridian.store.state.AppliedState;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -34,7 +34,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
@@ -141,14 +140,14 @@ public final class SnapshotFiles {
     /**
      * Reports the outcome to JRaft, retrying while its pool is full; otherwise it would never start another snapshot.
      */
-    private static void report(Closure done, Status outcome) {
+    private void report(Closure done, Status outcome) {
         boolean isReported = false;
         while (!isReported) {
             try {
                 done.run(outcome);
                 isReported = true;
             } catch (RejectedExecutionException busy) {
-                LockSupport.parkNanos(100_000_000);
+                nodeClock.park(100_000_000);
             }
         }
     }
@@ -190,7 +189,7 @@ public final class SnapshotFiles {
 
     private long write(AppliedState state, SnapshotCursor cursor, Path path, CRC32C checksum) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            SnapshotPacer pacer = new SnapshotPacer(nodeClock::nanos);
+            SnapshotPacer pacer = new SnapshotPacer(nodeClock);
             boolean more = true;
             while (more) {
                 more = state.walks().take(() -> cursor.take(SnapshotCursor.BLOCK_BYTES));

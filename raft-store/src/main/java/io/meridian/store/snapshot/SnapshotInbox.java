@@ -4,7 +4,7 @@ package io.meridian.store.snapshot;
 import io.meridian.rpc.Backoff;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

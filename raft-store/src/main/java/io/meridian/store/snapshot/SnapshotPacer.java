@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.snapshot;
 
-import java.util.concurrent.locks.LockSupport;
+import io.meridian.time.NodeClock;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -25,8 +25,8 @@ final class SnapshotPacer {
 
     // Nothing depends on what the scheduler makes of the yield.
     @SuppressWarnings("ThreadPriorityCheck")
-    SnapshotPacer(LongSupplier nanoTime) {
-        this(nanoTime, Thread::yield, LockSupport::parkNanos);
+    SnapshotPacer(NodeClock clock) {
+        this(clock::nanos, Thread::yield, clock::park);
     }
 
     SnapshotPacer(LongSupplier nanoTime, Runnable yieldCore, LongConsumer sleep) {

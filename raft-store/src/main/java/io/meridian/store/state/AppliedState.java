@@ -33,7 +33,7 @@ import io.meridian.store.memory.GroupWalks;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class AppliedState {
     private final GroupWalks walks;
     private final EntryLock entryLock;
     private final ReadBatches reads;
-    private final ReadContext readContext;
+    private final ReadContext readContext = new QueryContext();
     private final LongSupplier nanoTime;
     private final StateMemory memory = new StateMemory();
     private final ClockOffsetHistory agreedClock = new ClockOffsetHistory();
@@ -100,7 +100,6 @@ public final class AppliedState {
         this.nanoTime = nodeClock::nanos;
         this.entryLock = new EntryLock(lock, walks, writers, nanoTime, this::countOldValues);
         this.reads = new ReadBatches(nanoTime, random);
-        this.readContext = new QueryContext(this, clock);
         this.group = group;
         this.commands = commands;
         this.clock = clock;
@@ -338,7 +337,7 @@ public final class AppliedState {
 
     /** Like {@link #view}, but as of a given time, and only log entries settle expiry; see {@link GroupState}. */
     public NumberedView strictView(GroupState state, int database, int number, long millis) {
-        return requireReadable(state).strictView(database, number, millis, seed());
+        return requireReadable(state).strictView(database, number, millis, random.nextLong());
     }
 
     /**
@@ -517,9 +516,23 @@ public final class AppliedState {
         }
     }
 
-    /** A random seed for a query. */
-    long seed() {
-        return random.nextLong();
+    /** Supplies the time and the random seed of queries that run outside an entry. */
+    private final class QueryContext implements ReadContext {
+        @Override
+        public long nowMillis() {
+            return clock.millis();
+        }
+
+        @Override
+        public long settlingMillis() {
+            boolean isEntryDue = lock.isWriterWaiting() || visibleIndex > appliedIndex;
+            return isEntryDue ? Long.MAX_VALUE : GroupState.EXPIRY_GRACE_MILLIS;
+        }
+
+        @Override
+        public long seed() {
+            return random.nextLong();
+        }
     }
 
     /** Starts a snapshot of the current state; empty in the middle of an entry, or while another walk is open. */

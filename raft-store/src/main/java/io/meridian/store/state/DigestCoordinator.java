@@ -5,14 +5,13 @@ import io.meridian.engine.Digest;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.keyspace.KeysSnapshot.WalkCancelledException;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -39,6 +38,7 @@ public final class DigestCoordinator {
     private final AtomicInteger computing = new AtomicInteger();
     private final AtomicInteger backupSnapshots = new AtomicInteger();
     private volatile BooleanSupplier isSnapshotFirst = () -> false;
+    private volatile boolean isClosed;
 
     private record Request(long groupTimeMillis, long askedNanos, CompletableFuture<ReplicaDigest> digest) {}
 
@@ -57,7 +57,9 @@ public final class DigestCoordinator {
         if (!request.compareAndSet(null, mine)) {
             return CompletableFuture.failedFuture(new NoDigestException("another verification is in progress"));
         }
-        if (state.lastMillis() >= groupTimeMillis) {
+        if (isClosed) {
+            close();
+        } else if (state.lastMillis() >= groupTimeMillis) {
             fail(mine, "it was asked too late");
         }
         return mine.digest();
@@ -96,7 +98,7 @@ public final class DigestCoordinator {
             if (nodeClock.nanos() - deadlineNanos > 0) {
                 throw new NoDigestException("the replica is busy with a snapshot or an export");
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            nodeClock.park(PAUSE_NANOS);
         }
         computing.incrementAndGet();
         try {
@@ -128,7 +130,7 @@ public final class DigestCoordinator {
             if (nodeClock.nanos() - deadlineNanos > 0) {
                 throw new NoDigestException("the replica is busy with a snapshot, an export or another digest");
             }
-            LockSupport.parkNanos(RETRY_NANOS);
+            nodeClock.park(RETRY_NANOS);
         }
     }
 
@@ -212,6 +214,15 @@ public final class DigestCoordinator {
             fail(open, "it has stopped: " + failure);
         } else if (nodeClock.nanos() - open.askedNanos() > TIMEOUT_NANOS) {
             fail(open, "it is far behind, or its group has no leader");
+        }
+    }
+
+    /** Fails the request and all later ones, because a closed replica gets neither entries nor ticks. */
+    public void close() {
+        isClosed = true;
+        Request open = request.get();
+        if (open != null) {
+            fail(open, "its replica has been closed");
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.time;
 
+import io.meridian.time.NodeClock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.time;
 
+import io.meridian.time.NodeClock;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Limits the bytes per second of several threads together. Thread-safe. */
@@ -28,7 +30,7 @@ public final class Throttle {
     public void pass(long bytes) throws InterruptedIOException {
         long waitNanos = charge(bytes);
         if (waitNanos > SLACK_NANOS) {
-            pause(waitNanos);
+            pause(waitNanos, clock);
         }
     }
 
@@ -39,9 +41,9 @@ public final class Throttle {
         return waitNanos;
     }
 
-    public static void pause(long nanos) throws InterruptedIOException {
+    public static void pause(long nanos, NodeClock clock) throws InterruptedIOException {
         try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
+            clock.sleep(Duration.ofNanos(nanos));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while reading a segment");

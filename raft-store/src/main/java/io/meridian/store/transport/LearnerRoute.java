@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.meridian.proto.RelayBatch;
 import io.meridian.proto.RelayReceipt;
 import io.meridian.store.timer.CoarseTimer;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,7 @@ final class LearnerRoute implements AutoCloseable {
 
     private static final long TRIAL_MILLIS_MAX = 15_000;
 
+    private final NodeClock clock;
     private final PeerLink.Context context;
     private final PeerRegions regions;
     private final String node;
@@ -59,9 +61,9 @@ final class LearnerRoute implements AutoCloseable {
     private @Nullable RelaySender failedRelay;
     private long unansweredBytes;
     private long lastNumber;
-    private long answeredNanos = System.nanoTime();
-    private long nextTrialNanos = System.nanoTime();
-    private long mayRelayNanos = System.nanoTime();
+    private long answeredNanos;
+    private long nextTrialNanos;
+    private long mayRelayNanos;
     private boolean isWatched;
 
     /** The relay in use or on trial. */
@@ -78,7 +80,7 @@ final class LearnerRoute implements AutoCloseable {
 
     /** A relay batch that is waiting for its reply. */
     private final class Call implements InvokeCallback {
-        final long sentNanos = System.nanoTime();
+        final long sentNanos = clock.nanos();
         final RelaySender sender;
         final int bytes;
         // Null for a trial.
@@ -106,10 +108,14 @@ final class LearnerRoute implements AutoCloseable {
 
     /** @param link the link that carries entries */
     LearnerRoute(PeerLink.Context context, PeerLink link) {
+        this.clock = context.clock();
+        this.mayRelayNanos = clock.nanos();
+        this.nextTrialNanos = clock.nanos();
+        this.answeredNanos = clock.nanos();
         this.context = context;
         this.regions = context.regions();
         this.node = link.peer();
-        this.direct = new RelaySender(link, regions);
+        this.direct = new RelaySender(link, regions, clock);
     }
 
     /** Sends a request like {@link OutboundStream#call}. */
@@ -154,7 +160,7 @@ final class LearnerRoute implements AutoCloseable {
      */
     synchronized void bypassed(String group) {
         groups.remove(group);
-        mayRelayNanos = System.nanoTime() + PAUSE_NANOS;
+        mayRelayNanos = clock.nanos() + PAUSE_NANOS;
         PeerRegions.RemoteRegion region = regions.of(node);
         if (region != null) {
             region.relay.compareAndSet(direct, null);
@@ -191,7 +197,7 @@ final class LearnerRoute implements AutoCloseable {
         // A learner that is far behind shares no entries with the others, and would only delay them.
         if (region != null && relay != null && next.head().getEntriesCount() > 0 && relay.isPast(next.idOf(0))) {
             region.relay.compareAndSet(direct, null);
-            nextTrialNanos = System.nanoTime() + PAUSE_NANOS;
+            nextTrialNanos = clock.nanos() + PAUSE_NANOS;
             mayRelayNanos = nextTrialNanos;
             aborted.addAll(goDirect("it is far behind the others"));
         }
@@ -199,7 +205,7 @@ final class LearnerRoute implements AutoCloseable {
                 && region != null
                 && relay != null
                 && !relay.equals(direct)
-                && System.nanoTime() - nextTrialNanos >= 0
+                && clock.nanos() - nextTrialNanos >= 0
                 && (next.reachesCommitIndex() || relay.isCached(next.idOf(0)))) {
             begin(new Call(relay, 0, null), header(), null, TRIAL_MILLIS_MAX);
             detour = new Detour(region, relay);
@@ -237,12 +243,12 @@ final class LearnerRoute implements AutoCloseable {
         if (call.sender.equals(direct)) {
             // While a region has no relay, the first of its nodes to respond becomes the relay.
             PeerRegions.RemoteRegion region = regions.of(node);
-            if (region != null && regions.mayRelay(region) && System.nanoTime() - mayRelayNanos >= 0) {
+            if (region != null && regions.mayRelay(region) && clock.nanos() - mayRelayNanos >= 0) {
                 region.relay.compareAndSet(null, direct);
             }
             return true;
         }
-        answeredNanos = System.nanoTime();
+        answeredNanos = clock.nanos();
         if (detour != null && !detour.isProven) {
             detour.isProven = true;
             failedRelay = null;
@@ -292,7 +298,7 @@ final class LearnerRoute implements AutoCloseable {
         List<Call> aborted = List.of();
         String reason = "no reply arrived in time";
         synchronized (this) {
-            long now = System.nanoTime();
+            long now = clock.nanos();
             if (!throughRelay.isEmpty() && isLate(throughRelay.getFirst(), now)) {
                 // A relay that responds for others is kept: the fault then lies with this route's node, or the path
                 // between the two.
@@ -317,7 +323,7 @@ final class LearnerRoute implements AutoCloseable {
 
     private List<Call> giveUpRelay(String reason, boolean isRelaysFault) {
         Detour left = detour;
-        nextTrialNanos = System.nanoTime() + PAUSE_NANOS;
+        nextTrialNanos = clock.nanos() + PAUSE_NANOS;
         List<Call> ended = goDirect(reason);
         if (left == null) {
             return ended;
@@ -326,7 +332,7 @@ final class LearnerRoute implements AutoCloseable {
             left.region.relay.compareAndSet(left.relay, null);
         } else if (left.relay.equals(failedRelay)
                 && left.region.relayed.get() == 0
-                && System.nanoTime() - mayRelayNanos >= 0) {
+                && clock.nanos() - mayRelayNanos >= 0) {
             // The other learners have had a full backoff period to try it too, so it is the relay that is cut off.
             left.region.relay.compareAndSet(left.relay, direct);
         } else {

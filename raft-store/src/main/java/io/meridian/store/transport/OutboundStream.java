@@ -25,6 +25,7 @@ import io.meridian.store.wire.FrameReader;
 import io.meridian.store.wire.FrameWriter;
 import io.meridian.store.wire.Frames;
 import io.meridian.store.wire.TransportCounters;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     /** Larger than gRPC's default of 32 KiB, so that one chunk is being sent while the next is prepared. */
     private static final int READY_BYTES = 2 * Frames.CHUNK_BYTES;
 
+    private final NodeClock clock;
     private final ManagedChannel channel;
     private final Listener listener;
     private final TransportOptions options;
@@ -65,7 +67,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     private final Map<Long, PendingCall> pending = new ConcurrentHashMap<>();
     private final AtomicLong lastCall = new AtomicLong();
     private final AtomicBoolean isEnded = new AtomicBoolean();
-    private final long createdNanos = System.nanoTime();
+    private final long createdNanos;
     private final int initialTimeoutFactor;
     private volatile boolean hasTimedOut;
     private volatile boolean isWelcomed;
@@ -82,7 +84,10 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
             TransportOptions options,
             TransportCounters counters,
             Executor fallback,
-            int timeoutFactor) {
+            int timeoutFactor,
+            NodeClock clock) {
+        this.clock = clock;
+        this.createdNanos = clock.nanos();
         this.channel = channel;
         this.listener = listener;
         this.options = options;
@@ -101,7 +106,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     }
 
     private int timeoutFactor() {
-        return System.nanoTime() - createdNanos < TIMEOUT_FACTOR_NANOS ? initialTimeoutFactor : 1;
+        return clock.nanos() - createdNanos < TIMEOUT_FACTOR_NANOS ? initialTimeoutFactor : 1;
     }
 
     /** Sends the hello. The stream closes itself if no welcome arrives in time. */
@@ -164,7 +169,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
         PendingCall waiting = new PendingCall(callback, fallback);
         pending.put(call, waiting);
         if (silentSinceNanos == 0) {
-            silentSinceNanos = System.nanoTime();
+            silentSinceNanos = clock.nanos();
         }
         long timeout = timeoutMillis + (frames.queuedBytes() + request.getSerializedSize()) / BYTES_PER_MILLI_MIN;
         waiting.expiresWith(CoarseTimer.runAfter(timeout, () -> expire(call, timeout)));
@@ -231,7 +236,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
             FrameReader.Received received = reader.accept(frame);
             PendingCall waiting = received == null ? null : pending.remove(received.call());
             // Before the callback, which may run on this thread and be slow.
-            silentSinceNanos = pending.isEmpty() ? 0 : System.nanoTime();
+            silentSinceNanos = pending.isEmpty() ? 0 : clock.nanos();
             if (received != null
                     && waiting != null) { // otherwise more frames are needed, or the reply arrived after its timeout
                 waiting.reply(received.message());
@@ -269,7 +274,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
         // A frozen or vanished peer leaves its connection open for minutes.
         long since = silentSinceNanos;
         Duration silence = options.silence().multipliedBy(timeoutFactor());
-        if (since != 0 && System.nanoTime() - since > silence.toNanos()) {
+        if (since != 0 && clock.nanos() - since > silence.toNanos()) {
             hasTimedOut = true;
             end(Status.UNAVAILABLE.withDescription("calls time out and nothing was received for " + silence));
         }

@@ -20,6 +20,7 @@ import io.meridian.store.peer.TransportThreads;
 import io.meridian.store.timer.CoarseTimer;
 import io.meridian.store.wire.Frames;
 import io.meridian.store.wire.TransportCounters;
+import io.meridian.time.NodeClock;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.Objects;
@@ -51,7 +52,8 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
             TransportOptions options,
             TransportCounters counters,
             TransportThreads threads,
-            PeerRegions regions) {}
+            PeerRegions regions,
+            NodeClock clock) {}
 
     private final Context context;
     private final String peer;
@@ -83,7 +85,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
         Backoff backoff = Backoff.exponential(
                 context.options().backoffMin(), context.options().backoffMax());
         this.stream = new ReconnectingStream<>(
-                backoff.withJitter(() -> ThreadLocalRandom.current().nextLong()), System::nanoTime);
+                backoff.withJitter(() -> ThreadLocalRandom.current().nextLong()), context.clock()::nanos);
     }
 
     String peer() {
@@ -206,7 +208,8 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
                 context.options(),
                 context.counters(),
                 context.threads().control(),
-                timeoutFactor);
+                timeoutFactor,
+                context.clock());
         stream.opening(opening);
         opening.open(context.self(), peer, trafficClass);
     }

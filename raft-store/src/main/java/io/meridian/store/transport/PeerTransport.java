@@ -35,6 +35,7 @@ import io.meridian.store.wire.Frames;
 import io.meridian.store.wire.RaftMessages;
 import io.meridian.store.wire.TransportCounters;
 import io.meridian.store.wire.TransportStats;
+import io.meridian.time.NodeClock;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,8 @@ public final class PeerTransport implements AutoCloseable {
             PeerAddresses addresses,
             PeerChannels channels,
             TransportThreads threads,
-            TransportOptions options) {
+            TransportOptions options,
+            NodeClock clock) {
         this.self = self;
         this.addresses = addresses;
         this.options = options;
@@ -107,7 +109,7 @@ public final class PeerTransport implements AutoCloseable {
         acknowledgements = threads.acknowledgements();
         gate = new PeerGate(self);
         regions = new PeerRegions(self.node());
-        linkContext = new PeerLink.Context(self, gate, channels, options, counters, threads, regions);
+        linkContext = new PeerLink.Context(self, gate, channels, options, counters, threads, regions, clock);
         rpcServer = new PeerRpcServer(threads);
         relayReceiver = new RelayReceiver(self.node(), rpcServer, this::relayLink);
         pusher = new CommitPusher(this::sendOneWay, counters);
@@ -120,8 +122,9 @@ public final class PeerTransport implements AutoCloseable {
             PeerAddresses addresses,
             PeerChannels channels,
             TransportThreads threads,
-            TransportOptions options) {
-        PeerTransport transport = new PeerTransport(self, addresses, channels, threads, options);
+            TransportOptions options,
+            NodeClock clock) {
+        PeerTransport transport = new PeerTransport(self, addresses, channels, threads, options, clock);
         NodeManager.getInstance()
                 .addAddress(endpoint(self.node())); // JRaft refuses to start a node at an address that it does not know
         addresses.nodes().forEach(transport::connect);
@@ -145,7 +148,7 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Creates options for one replica of this node. Its JRaft node must be started with these. */
     public TransportNodeOptions nodeOptions() {
-        TransportNodeOptions created = new TransportNodeOptions(this);
+        TransportNodeOptions created = new TransportNodeOptions(this, linkContext.clock());
         created.setAppendEntriesExecutors(acknowledgements);
         return created;
     }

@@ -13,7 +13,13 @@ import java.util.TreeMap;
  * independent of the relay's own replica, log and disk. One thread at a time.
  */
 final class RelayCache {
-    /** Large enough for the longest command allowed by default. */
+    /**
+     * Limit (peers): Relay's cache | Per leader node, {BYTES_MAX} or 1/{RelaySender.HEAP_DIVISOR} of that node's heap,
+     * and {ENTRIES_MAX} entries; emptied after {RelaySender.IDLE_MILLIS} to {RelaySender.IDLE_MILLIS * 2} without
+     * entries | The oldest are dropped, and cross again if needed
+     *
+     * <p>Large enough for the longest command allowed by default.
+     */
     static final long BYTES_MAX = 16 << 20;
 
     static final int ENTRIES_MAX = 16_384;

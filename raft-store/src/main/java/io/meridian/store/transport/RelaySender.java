@@ -10,6 +10,7 @@ import io.meridian.store.peer.TransportThreads;
 import io.meridian.store.timer.CoarseTimer;
 import io.meridian.store.wire.Compressor;
 import io.meridian.store.wire.RaftMessages;
+import io.meridian.time.NodeClock;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,9 +25,11 @@ import org.jspecify.annotations.Nullable;
  * nothing queued before it is sent by the caller, which takes no longer than waking the thread.
  */
 final class RelaySender implements AutoCloseable {
+    private static final int HEAP_DIVISOR = 32;
+
     /** The size of the relay's cache; small compared with a heap like this node's. */
     private static final long CACHE_BYTES =
-            Math.min(RelayCache.BYTES_MAX, Runtime.getRuntime().maxMemory() / 32);
+            Math.min(RelayCache.BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
 
     /**
      * A relay that was sent no entries for this long is told to clear its cache, since this node may never lead again.
@@ -35,12 +38,13 @@ final class RelaySender implements AutoCloseable {
 
     private static final int SHORT_BYTES = 1_024;
 
+    private final NodeClock clock;
     private final PeerLink link;
     private final PeerRegions regions;
     private final ExecutorService thread;
     // The relay batches queued for the thread and not yet sent.
     private final AtomicInteger queued = new AtomicInteger();
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long heardNanos;
 
     // Guards all fields below.
     private final Lock packing = new ReentrantLock();
@@ -52,12 +56,14 @@ final class RelaySender implements AutoCloseable {
     private boolean hasPacked; // since the last idle check
 
     /** @param link the link that carries entries */
-    RelaySender(PeerLink link, PeerRegions regions) {
-        this(link, regions, TransportThreads.single("meridian-wan-" + link.peer()));
+    RelaySender(PeerLink link, PeerRegions regions, NodeClock clock) {
+        this(link, regions, TransportThreads.single("meridian-wan-" + link.peer()), clock);
     }
 
     /** @param thread runs tasks in order; shut down together with this sender */
-    RelaySender(PeerLink link, PeerRegions regions, ExecutorService thread) {
+    RelaySender(PeerLink link, PeerRegions regions, ExecutorService thread, NodeClock clock) {
+        this.clock = clock;
+        this.heardNanos = clock.nanos();
         this.link = link;
         this.regions = regions;
         this.thread = thread;
@@ -169,7 +175,7 @@ final class RelaySender implements AutoCloseable {
         if (callback != null) {
             InvokeCallback recording = (reply, error) -> {
                 if (error == null) {
-                    heardNanos = System.nanoTime();
+                    heardNanos = clock.nanos();
                 }
                 callback.complete(reply, error);
             };

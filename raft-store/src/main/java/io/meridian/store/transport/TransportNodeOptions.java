@@ -3,6 +3,7 @@ package io.meridian.store.transport;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.meridian.time.NodeClock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransportNodeOptions extends NodeOptions {
     private final PeerTransport transport;
-    private final SpareVoters spareVoters = new SpareVoters(System::nanoTime);
+    private final SpareVoters spareVoters;
     private volatile @Nullable PeerRpcClient client;
     private volatile Function<String, PeerId> replicas = PeerTransport::peerId;
     private volatile boolean isStarted;
     private volatile @Nullable String blocked;
 
-    TransportNodeOptions(PeerTransport transport) {
+    TransportNodeOptions(PeerTransport transport, NodeClock clock) {
+        this.spareVoters = new SpareVoters(clock::nanos);
         this.transport = transport;
     }
 

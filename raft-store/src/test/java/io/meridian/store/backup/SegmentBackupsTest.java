@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The segments of topics in a group's backups. */
@@ -138,6 +139,7 @@ final class SegmentBackupsTest extends BackupFixture {
     }
 
     @Test
+    @Tag("long")
     void aLaterBackupSendsOnlyNewBytesInBoundedPieces() throws IOException {
         for (int i = 0; i < 9; i++) {
             produce(history, 0, 1_000_000);
@@ -327,7 +329,7 @@ final class SegmentBackupsTest extends BackupFixture {
         produce(history, 0, 100);
         Backup old = backUp(history);
         target.beforePut = name -> {
-            if (name.endsWith("/" + SharedSegments.LIST)) {
+            if (name.endsWith("/" + StoredSegment.LIST)) {
                 target.beforePut = _ -> {};
                 prune(old);
             }
@@ -341,7 +343,7 @@ final class SegmentBackupsTest extends BackupFixture {
             for (String name : backup.files()) {
                 files.delete(name);
             }
-            assertThat(SharedSegments.ofGroup(files, backup.incarnation()).deleteUnused())
+            assertThat(StoredSegment.ofGroup(files, backup.incarnation()).deleteUnused())
                     .isTrue();
             assertThat(named(PIECES)).isEmpty();
         } catch (IOException failed) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.common;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Await;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,14 +22,14 @@ final class PeriodicTaskTest {
         try (PeriodicTask task =
                 new PeriodicTask(Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("chore")), work)) {
             task.runSoon();
-            eventually("the work hangs", () -> rounds.get() == 1);
+            Await.until("the work hangs", () -> rounds.get() == 1);
             for (int i = 0; i < 1_000; i++) {
                 task.runSoon();
             }
 
             disk.release(1_001);
 
-            eventually("it is done again", () -> disk.availablePermits() <= 999);
+            Await.until("it is done again", () -> disk.availablePermits() <= 999);
             assertThat(rounds).hasValue(2);
         }
     }
@@ -45,7 +45,7 @@ final class PeriodicTaskTest {
                 new PeriodicTask(Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("chore")), work)) {
             task.repeat(1);
 
-            eventually("it is repeated", () -> rounds.get() > 2);
+            Await.until("it is repeated", () -> rounds.get() > 2);
         }
     }
 }

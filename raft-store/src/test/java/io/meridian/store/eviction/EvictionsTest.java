@@ -36,7 +36,7 @@ import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.store.raft.EntryBuilder;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

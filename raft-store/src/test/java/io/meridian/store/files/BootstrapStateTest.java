@@ -3,6 +3,7 @@ package io.meridian.store.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Suite;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,9 +34,13 @@ final class BootstrapStateTest {
 
     /** Explores message by message; any message may be lost. */
     @Test
+    @Tag("scaled")
     void noOrderOfEventsLosesAWriteOfTwoOrThreeVoters() {
-        assertThat(search(2, 1, group -> group.steps(OURS))).isFalse();
-        assertThat(search(3, 1, group -> group.steps(OURS))).isFalse();
+        for (int voters = 2; voters <= Suite.scaled(2, 3); voters++) {
+            assertThat(search(voters, 1, group -> group.steps(OURS)))
+                    .as("%d voters", voters)
+                    .isFalse();
+        }
     }
 
     /** Coarser: all stop at once, and running voters exchange all their messages before anything else happens. */

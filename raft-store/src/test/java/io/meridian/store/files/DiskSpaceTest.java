@@ -67,8 +67,8 @@ final class DiskSpaceTest {
         DiskSpace space = new DiskSpace(directory, 0);
         assertThat(space.hasHungRecently(System.nanoTime())).isFalse();
 
-        space.setHanging(true);
-        space.setHanging(false);
+        space.setHanging(true, System.nanoTime());
+        space.setHanging(false, System.nanoTime());
 
         assertThat(space.isHanging()).isFalse();
         assertThat(space.hasHungRecently(System.nanoTime())).isTrue();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.files;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
+import io.meridian.testkit.Prerequisites;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,7 +26,7 @@ public final class SmallDisk implements AutoCloseable {
     public static SmallDisk mount(Path folder, long mebibytes) throws IOException {
         Files.createDirectories(folder);
         if (!run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", folder.toString())) {
-            leaveOut("LEFT OUT: a full disk: only root can mount a tmpfs");
+            Prerequisites.unsupported("a full disk: only root can mount a tmpfs");
         }
         return new SmallDisk(folder);
     }
@@ -34,13 +34,17 @@ public final class SmallDisk implements AutoCloseable {
     /** Mounts a disk that can hang, which requires a block device; its image is next to the new folder. */
     public static SmallDisk mountOnDevice(Path folder, long mebibytes) throws IOException {
         Files.createDirectories(folder);
+        if ("root".equals(System.getProperty("user.name"))) {
+            // Other users cannot mount the image anyway, and may not have this program on their PATH.
+            Program.require("mkfs.ext4", "apt install e2fsprogs");
+        }
         Path image = folder.resolveSibling(folder.getFileName() + ".image");
         try (FileChannel file = FileChannel.open(image, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(1), mebibytes * MIB - 1);
         }
         if (!run("mkfs.ext4", "-q", "-F", image.toString())
                 || !run("mount", "-o", "loop", image.toString(), folder.toString())) {
-            leaveOut("LEFT OUT: a disk that hangs: only root can mount a file");
+            Prerequisites.unsupported("a disk that hangs: only root can mount a file");
         }
         return new SmallDisk(folder);
     }
@@ -110,14 +114,6 @@ public final class SmallDisk implements AutoCloseable {
     @Override
     public void close() throws IOException {
         run("umount", "-l", folder.toString());
-    }
-
-    private static void leaveOut(String text) {
-        if ("true".equals(System.getenv("FAIL_IF_UNSUPPORTED"))) {
-            throw new AssertionError(text);
-        }
-        System.err.println(text);
-        abort(text);
     }
 
     private static boolean run(String... command) throws IOException {

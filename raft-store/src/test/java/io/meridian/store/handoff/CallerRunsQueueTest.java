@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.handoff;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +53,7 @@ final class CallerRunsQueueTest {
         assertThat(consumer().getName()).isEqualTo("consumer");
 
         // The consumer takes the event if it is still awake.
-        eventually("the publisher is first", () -> {
+        Await.until("the publisher is first", () -> {
             CompletableFuture<Thread> handler = publishQuietly();
             queue.drain();
             return handler.join().equals(Thread.currentThread());
@@ -86,7 +86,7 @@ final class CallerRunsQueueTest {
         }
         queue.wake();
 
-        eventually("all are handled", () -> handled.get() == 10 * SIZE);
+        Await.until("all are handled", () -> handled.get() == 10 * SIZE);
     }
 
     @Test
@@ -115,7 +115,7 @@ final class CallerRunsQueueTest {
             publisher.join();
         }
 
-        eventually("all are handled", () -> handled.get() == seen.size() * count);
+        Await.until("all are handled", () -> handled.get() == seen.size() * count);
         assertThat(seen).containsOnly(IntStream.range(0, count).boxed().toList());
     }
 

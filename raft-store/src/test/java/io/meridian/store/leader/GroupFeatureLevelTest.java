@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.leader;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +18,7 @@ import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.TestClient.Result;
 import io.meridian.store.files.StoreException;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -51,7 +51,7 @@ final class GroupFeatureLevelTest {
     }
 
     private static void awaitLevel(StoreCluster cluster, int level) {
-        eventually(
+        Await.until(
                 "all replicas are at level " + level,
                 () -> cluster.replicas().stream().allMatch(replica -> replica.featureLevel() == level));
     }
@@ -86,7 +86,7 @@ final class GroupFeatureLevelTest {
             for (String line : List.of("PUT k v", "GETSET k v LOUD")) {
                 Result refused =
                         new Result.Failed(CommandBatch.Outcome.NOT_APPLIED, "needs group level " + NextVersion.LEVEL);
-                eventually(
+                Await.until(
                         line + " is refused",
                         () -> TestClient.get(new TestClient(NextVersion.TABLE).send(cluster.leader(), line))
                                 .equals(refused));
@@ -96,7 +96,7 @@ final class GroupFeatureLevelTest {
 
             upgrade(cluster, "b");
             upgrade(cluster, "c");
-            eventually(
+            Await.until(
                     "the learner is what is missing",
                     () -> cluster.leader()
                             .nodesBelowLevel(NextVersion.LEVEL)
@@ -122,7 +122,7 @@ final class GroupFeatureLevelTest {
             cluster.version("b", NextVersion.TABLE);
             cluster.hold("b", true);
             cluster.startAll();
-            eventually(
+            Await.until(
                     "it is known who holds the level",
                     () -> cluster.leader()
                             .nodesBelowLevel(NextVersion.LEVEL)
@@ -147,7 +147,7 @@ final class GroupFeatureLevelTest {
     void anEarlierVersionRefusesADirectoryWhoseGroupsItDoesNotUnderstand() throws Exception {
         try (StoreCluster cluster = mixed("a", "b", "c", "far")) {
             awaitLevel(cluster, NextVersion.LEVEL);
-            eventually("the level is noted", () -> hasRecordedNextLevel(cluster, "c"));
+            Await.until("the level is noted", () -> hasRecordedNextLevel(cluster, "c"));
             cluster.stop("c");
             cluster.version("c", AllCommands.TABLE);
 
@@ -168,7 +168,7 @@ final class GroupFeatureLevelTest {
         try (StoreCluster cluster = mixed("a", "b", "c", "far")) {
             awaitLevel(cluster, NextVersion.LEVEL);
             // Until then a node admits it, and it stops at the log entry that raises the level.
-            eventually(
+            Await.until(
                     "all keep earlier versions out",
                     () -> Stream.of("a", "b", "c").allMatch(node -> hasRecordedNextLevel(cluster, node)));
             cluster.stop("far");
@@ -180,7 +180,7 @@ final class GroupFeatureLevelTest {
             cluster.version("far", AllCommands.TABLE);
             long refused = cluster.running("a").transport().counters().hellosRefused();
             Replica far = cluster.start("far").replica();
-            eventually(
+            Await.until(
                     "it is refused",
                     () -> cluster.running("a").transport().counters().hellosRefused() > refused);
 
@@ -208,7 +208,7 @@ final class GroupFeatureLevelTest {
             ReplicaInternals.raftOf(cluster.leader())
                     .apply(new Task(ByteBuffer.wrap(entry.finish().toArray()), _ -> {}));
 
-            eventually(
+            Await.until(
                     "c has stopped",
                     () -> cluster.replica("c").status().problem().isPresent());
             assertThat(cluster.replica("c").status().problem().orElseThrow())
@@ -220,7 +220,7 @@ final class GroupFeatureLevelTest {
             cluster.stop("c");
             upgradeStopped(cluster, "c");
             cluster.awaitEqualDigests();
-            eventually("c serves", () -> cluster.replica("c").isServing());
+            Await.until("c serves", () -> cluster.replica("c").isServing());
             assertThat(TestClient.read(cluster.replica("c"), "GET k")).isEqualTo(Reply.Bulk.of("v"));
         }
     }
@@ -236,7 +236,7 @@ final class GroupFeatureLevelTest {
             TestClient client = new TestClient();
             client.run(cluster, "SET k v");
             Replica far = cluster.replica("far");
-            eventually("it serves", far::isServing);
+            Await.until("it serves", far::isServing);
             CountDownLatch isReading = new CountDownLatch(1);
             CountDownLatch mayEnd = new CountDownLatch(1);
             Thread reader = Thread.ofPlatform()
@@ -260,7 +260,7 @@ final class GroupFeatureLevelTest {
             mayEnd.countDown();
             reader.join();
 
-            eventually("it has stopped", () -> far.status().problem().isPresent());
+            Await.until("it has stopped", () -> far.status().problem().isPresent());
             cluster.stop("far");
         }
     }

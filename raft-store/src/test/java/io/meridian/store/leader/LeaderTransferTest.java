@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.leader;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.leader.LeaderTransfer.Schedule;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class LeaderTransferTest {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of("far"))) {
             cluster.prefer("b");
             cluster.startAll();
-            eventually("the preferred voter leads", () -> leads(cluster, "b"));
+            Await.until("the preferred voter leads", () -> leads(cluster, "b"));
             AtomicBoolean isOver = new AtomicBoolean();
             CompletableFuture<List<Reply>> replies = new CompletableFuture<>();
             Thread writer = Thread.ofPlatform().daemon().name("writer").start(() -> {
@@ -47,9 +47,9 @@ final class LeaderTransferTest {
             });
 
             cluster.crash("b");
-            eventually("another leads", () -> leads(cluster, "a") || leads(cluster, "c"));
+            Await.until("another leads", () -> leads(cluster, "a") || leads(cluster, "c"));
             cluster.start("b");
-            eventually("the preferred voter leads again", () -> leads(cluster, "b"));
+            Await.until("the preferred voter leads again", () -> leads(cluster, "b"));
             isOver.set(true);
             writer.join();
 
@@ -176,7 +176,7 @@ final class LeaderTransferTest {
                 leadsAfterwards = CompletableFuture.supplyAsync(
                         () -> !first.transferLeadership(Optional.empty(), Duration.ofSeconds(60)) || first.isLeader(),
                         task -> Thread.ofPlatform().daemon().start(task));
-                eventually(
+                Await.until(
                         "another leads",
                         () -> cluster.replicas().stream().anyMatch(other -> other != first && other.isLeader()));
             } finally {

@@ -15,8 +15,8 @@ import io.meridian.store.propose.Batcher;
 import io.meridian.store.propose.Linger;
 import io.meridian.store.propose.Proposal;
 import io.meridian.store.propose.Proposal.PendingBatch;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.time.NodeClock;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -103,6 +104,7 @@ final class PreferredLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void theTransferIsRetriedWithExponentialBackoff() {
         LeaderTransfer transfer = new LeaderTransfer(
                 "here/0",

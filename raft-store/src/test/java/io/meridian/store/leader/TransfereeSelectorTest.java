@@ -82,10 +82,10 @@ final class TransfereeSelectorTest {
     @Test
     void aLeaderWithAHungDiskSelectsTheBestRunningVoter() throws Exception {
         DiskSpace disk = new DiskSpace(directory, 0);
-        disk.setHanging(true);
+        disk.setHanging(true, System.nanoTime());
         peerDisks.update("c", true, true, false);
         assertThat(transferee(Optional.empty(), disk)).contains("d");
-        disk.setHanging(false);
+        disk.setHanging(false, System.nanoTime());
         assertThat(transferee(Optional.empty(), disk)).isEmpty();
     }
 
@@ -114,7 +114,7 @@ final class TransfereeSelectorTest {
     @Test
     void aLaggingVoterCountsAsAFollowerOfTheNextLeader() throws Exception {
         DiskSpace disk = new DiskSpace(directory, 0);
-        disk.setHanging(true);
+        disk.setHanging(true, System.nanoTime());
         keepUp.removeAll(List.of("c", "d"));
         assertThat(transferee(Optional.empty(), disk)).contains("b");
         there.remove("d");

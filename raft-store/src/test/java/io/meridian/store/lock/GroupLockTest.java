@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.lock;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short queries and the applier exclude each other, whether a query has a reader slot or the shared lock. */
@@ -25,7 +27,7 @@ final class GroupLockTest {
     void writerWaitsForAShortQueryAndLaterQueriesStillRun() {
         long first = lock.tryLockShared(DATABASE);
         CompletableFuture<Long> writer = CompletableFuture.supplyAsync(lock::lockExclusively, NEW_THREAD);
-        eventually("the writer waits", lock::isWriterWaiting);
+        Await.until("the writer waits", lock::isWriterWaiting);
 
         long second = lock.tryLockShared(DATABASE);
         assertThat(second).isNotZero();
@@ -45,7 +47,7 @@ final class GroupLockTest {
         lock.unlockShared(lock.tryLockShared(DATABASE));
 
         CompletableFuture<Long> writer = CompletableFuture.supplyAsync(lock::lockExclusively, NEW_THREAD);
-        eventually("the writer waits", lock::isWriterWaiting);
+        Await.until("the writer waits", lock::isWriterWaiting);
         lock.unlockShared(outer);
         lock.unlockExclusive(writer.join());
     }
@@ -66,6 +68,7 @@ final class GroupLockTest {
     }
 
     @Test
+    @Tag("scaled")
     void noQuerySeesHalfAWriteWithMoreThreadsThanSlots() {
         // Odd while a write is in progress.
         AtomicLong version = new AtomicLong();
@@ -75,7 +78,7 @@ final class GroupLockTest {
             readers.add(CompletableFuture.runAsync(() -> readUntil(isDone, version), NEW_THREAD));
         }
         try {
-            for (int i = 0; i < 1_000; i++) {
+            for (int i = 0; i < Suite.scaled(200, 1_000); i++) {
                 long stamp = lock.lockExclusively();
                 version.incrementAndGet();
                 Thread.onSpinWait();

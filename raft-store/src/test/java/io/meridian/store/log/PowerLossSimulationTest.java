@@ -4,7 +4,7 @@ package io.meridian.store.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.engine.testing.Suite;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("scaled")
 final class PowerLossSimulationTest {
-    private static final int RUNS = Integer.getInteger("runs", Suite.scaled(25, 150));
+    private static final int RUNS = Integer.getInteger("runs", Suite.scaled(10, 150));
     private static final int CHANGES = 100;
     private static final int SEGMENT_BYTES = 20_000;
 

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +66,7 @@ final class EpochsTest {
                     record(2, 1, client.batch("SET kept v")),
                     record(3, 1, client.batch("SET kept v"))));
             CommandBatch twice = client.batch("INCR n");
-            log.append(List.of(record(4, 1, twice), record(5, 2, twice), record(6, 2, client.batch("DEL k"))));
+            log.append(List.of(record(4, 1, twice), record(5, 7, twice), record(6, 7, client.batch("DEL k"))));
         }
 
         assertThat(lostWrites(EPOCH)).isEqualTo(new LostWrites.Found(2, true));
@@ -80,7 +81,7 @@ final class EpochsTest {
             TestClient client = new TestClient();
             log.append(List.of(record(1, 1, client.batch("SET k v")), record(2, 1, client.batch("SET k v"))));
             CommandBatch twice = client.batch("INCR n");
-            log.append(List.of(record(3, 1, twice), record(4, 2, twice)));
+            log.append(List.of(record(3, 1, twice), record(4, 7, twice)));
         }
 
         assertThat(lostWrites(EPOCH)).isEqualTo(new LostWrites.Found(0, true));
@@ -92,10 +93,64 @@ final class EpochsTest {
             TestClient client = new TestClient();
             log.append(List.of(record(1, 1, client.batch("SET k v")), record(2, 1, client.batch("SET k v"))));
             CommandBatch late = client.batch("INCR n");
-            log.append(List.of(record(3, 1, client.batch("SET k v")), record(4, 2, late)));
+            log.append(List.of(record(3, 1, client.batch("SET k v")), record(4, 7, late)));
         }
 
         assertThat(lostWrites(EPOCH)).isEqualTo(new LostWrites.Found(1, true));
+    }
+
+    /** A later leader did not have them, so their origins have resent them to it. */
+    @Test
+    void theUncommittedEntriesOfADeposedLeaderAreNotLost() throws Exception {
+        try (SegmentLog log = SegmentLog.open(Files.createDirectories(folder.resolve("log")), _ -> {})) {
+            TestClient client = new TestClient();
+            log.append(List.of(record(1, 1, client.batch("SET k v")), record(2, 1, client.batch("SET k v"))));
+            log.append(List.of(record(3, 1, client.batch("SET k v")), record(4, 1, client.batch("INCR n"))));
+        }
+        Epoch first =
+                EPOCH.toBuilder().addEarlier(EpochEnd.newBuilder().setIndex(6)).build();
+
+        assertThat(lostWrites(first)).isEqualTo(new LostWrites.Found(0, true));
+        assertThat(lostWrites(first, 3)).isEqualTo(new LostWrites.Found(0, true));
+        assertThat(lostWrites(first, 4))
+                .as("a sole voter that was given an older copy of its directory lacks committed entries")
+                .isEqualTo(new LostWrites.Found(1, true));
+
+        Epoch second = Epoch.newBuilder()
+                .addTerms(TermEnd.newBuilder().setTerm(1L << 33).setIndex(900))
+                .addTerms(TermEnd.newBuilder().setTerm(1).setIndex(3))
+                .addEarlier(EpochEnd.newBuilder().setIndex(3))
+                .addEarlier(EpochEnd.newBuilder().setNumber(7).setIndex(900))
+                .build();
+        assertThat(lostWrites(second))
+                .as("the leader of a later epoch need not have all committed entries")
+                .isEqualTo(new LostWrites.Found(1, true));
+    }
+
+    /** The old voters replaced the source's last entry, and got its batch again. */
+    @Test
+    void aBatchThatTheSourceHasInAnUncommittedEntryIsNotLost() throws Exception {
+        TestClient client = new TestClient();
+        LogRecord common = record(1, 1, client.batch("SET k v"));
+        CommandBatch twice = client.batch("INCR n");
+        List<LogRecord> source = List.of(common, record(2, 1, twice));
+        try (SegmentLog log = SegmentLog.open(Files.createDirectories(folder.resolve("log")), _ -> {})) {
+            log.append(List.of(common, record(2, 2, client.batch("DEL k")), record(3, 2, twice)));
+        }
+        Epoch.Builder epoch = Epoch.newBuilder()
+                .addTerms(TermEnd.newBuilder().setTerm(1).setIndex(2))
+                .addEarlier(EpochEnd.newBuilder()
+                        .setIndex(2)
+                        .addAllUncommitted(
+                                Epochs.uncommittedBatches(1, 2, index -> Optional.of(source.get((int) index - 1)))));
+
+        assertThat(lostWrites(epoch.build())).isEqualTo(new LostWrites.Found(1, true));
+        assertThat(folder.resolve("lost/database-0.resp")).content().contains("DEL");
+
+        epoch.getEarlierBuilder(0).setIndex(1);
+        assertThat(lostWrites(epoch.build()).writes())
+                .as("after a second failover has lost that entry")
+                .isEqualTo(2);
     }
 
     @Test
@@ -153,7 +208,11 @@ final class EpochsTest {
     }
 
     private LostWrites.Found lostWrites(Epoch epoch) throws IOException {
-        return new LostWrites(folder.resolve("log"), 0, OptionalLong.empty(), Map.of())
+        return lostWrites(epoch, 0);
+    }
+
+    private LostWrites.Found lostWrites(Epoch epoch, long committedIndex) throws IOException {
+        return new LostWrites(folder.resolve("log"), 0, OptionalLong.empty(), Map.of(), committedIndex)
                 .save(epoch, new LostWriter(folder.resolve("lost"), AllCommands.TABLE, "us/0", 0));
     }
 

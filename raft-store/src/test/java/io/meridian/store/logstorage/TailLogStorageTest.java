@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.logstorage;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -17,7 +16,9 @@ import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.SmallDisk;
 import io.meridian.store.files.StoreException;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -35,22 +36,28 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A log with a cached tail reads like a plain list, whatever was truncated and replaced before. */
 final class TailLogStorageTest {
-    private static final int STEPS = 800;
+    private static final int STEPS = Suite.scaled(200, 800);
 
     @TempDir
     Path directory;
 
     private final List<String> failures = new CopyOnWriteArrayList<>();
 
+    static LongStream seeds() {
+        return Suite.seeds(1, 4);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
+    @Tag("scaled")
     void everyReadMatchesAPlainList(long seed) {
         try (Pair pair = new Pair(directory, new Random(seed));
                 Reader reader = new Reader(pair)) {
@@ -191,7 +198,7 @@ final class TailLogStorageTest {
             assertThat(TestClient.get(saved)).isTrue();
             Path group = cluster.groupDirectoryOf("a");
             // From then on it is refused without its log.
-            eventually("it knows that it has started", () -> hasStarted(group));
+            Await.until("it knows that it has started", () -> hasStarted(group));
             cluster.stop("a");
             // Raft resets a log only to a snapshot that covers all acknowledged entries. Here the leader may have
             // committed entries of its own after the snapshot, so the recorded commit index is set back to it.

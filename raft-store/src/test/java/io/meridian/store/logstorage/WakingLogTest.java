@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.logstorage;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Status;
@@ -22,7 +21,8 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.ThreadId;
 import io.meridian.store.peer.DedicatedLoops;
 import io.meridian.store.peer.TransportThreads;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,7 +152,7 @@ final class WakingLogTest {
         try (TransportThreads threads = TransportThreads.start(1)) {
             Executor loop = threads.dedicated().acquire().orElseThrow();
             // The log's own thread takes the entry if it is still awake.
-            eventually("the loop writes", () -> {
+            Await.until("the loop writes", () -> {
                 CompletableFuture<Boolean> isOnLoop = new CompletableFuture<>();
                 loop.execute(() -> DedicatedLoops.runAllowingSync(() -> append(stored -> isOnLoop.complete(
                         stored.isOk() && DedicatedLoops.isCurrent() && DedicatedLoops.loopForSync() == null))));
@@ -169,7 +169,7 @@ final class WakingLogTest {
         assertThat(log.tryAppend(this::append)).isTrue();
 
         assertThat(handed).hasSize(1);
-        eventually("the entry is written", () -> storage.durableIndex() == 1);
+        Await.until("the entry is written", () -> storage.durableIndex() == 1);
     }
 
     @Test
@@ -181,7 +181,7 @@ final class WakingLogTest {
             }
         });
 
-        eventually("it is reported", () -> !errors.isEmpty());
+        Await.until("it is reported", () -> !errors.isEmpty());
         CompletableFuture<Status> later = new CompletableFuture<>();
         append(later::complete);
         assertThat(later.join().isOk()).isFalse();

@@ -380,6 +380,22 @@ final class LostFolderTest {
     }
 
     @Test
+    void aRetryOfABatchThatOnlyTheSnapshotHasIsNotLost() throws IOException {
+        CommandBatch twice = line("INCR n");
+        GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 1);
+        EntryCursor sections = state.open(1, entry(twice));
+        while (sections.hasNext()) {
+            var _ = sections.applyNextWithOutcomes();
+        }
+        writeReplica(state, twice, line("DEL k"));
+
+        Optional<String> warning = new LostFolder(folder).checkOutcomes(AllCommands.TABLE, _ -> true);
+
+        assertThat(folder.resolve("database-0.resp")).hasContent(resp("DEL k"));
+        assertThat(warning).isEmpty();
+    }
+
+    @Test
     void aSnapshotBelowLevelThreeMayHoldAnyDatabase() throws IOException {
         writeReplica(line("SET k v"));
 

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,6 +105,7 @@ final class TransactionScanTest {
     }
 
     @Test
+    @Tag("long")
     void aTransactionThatIsTooLargeForOneEntryIsOnlyExported() throws IOException {
         for (int i = 0; i < 17; i++) {
             produce("large", 1_000_000);

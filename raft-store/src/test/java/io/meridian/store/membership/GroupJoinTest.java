@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.membership;
 
-import static io.meridian.store.Eventually.eventually;
-
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -13,6 +11,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.StorePeerGrpc;
 import io.meridian.store.StoreCluster;
+import io.meridian.testkit.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ final class GroupJoinTest {
 
             cluster.redirect("a", voter.getPort());
 
-            eventually("three requests have used the same connection", () -> {
+            Await.until("three requests have used the same connection", () -> {
                 List<String> seen = List.copyOf(connections);
                 return seen.size() - seen.stream().distinct().count() >= 2;
             });

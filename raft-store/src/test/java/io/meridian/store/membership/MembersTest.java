@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.membership;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Node;
@@ -17,6 +16,7 @@ import io.meridian.store.ReplicaInternals;
 import io.meridian.store.SnapshotTest;
 import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
+import io.meridian.testkit.Await;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -35,7 +35,7 @@ final class MembersTest {
     Path directory;
 
     private static void awaitVoters(StoreCluster cluster, String... nodes) {
-        eventually(
+        Await.until(
                 "the voters are " + List.of(nodes),
                 () -> cluster.replicas().stream()
                         .anyMatch(replica -> replica.isLeader()
@@ -46,6 +46,7 @@ final class MembersTest {
     }
 
     @Test
+    @Tag("long")
     void aLearnerThatIsPromotedKeepsWhatItHasAppliedAndAppliesNothingTwice() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             new TestClient().run(cluster, "INCR n");
@@ -80,7 +81,8 @@ final class MembersTest {
             InvocationHandler late = (_, method, arguments) -> {
                 if (method.getName().equals("waitCaughtUp")) {
                     ThreadId replicator = real.getReplicator((PeerId) arguments[1]);
-                    eventually("it has answered", () -> Replicator.getNextIndex(replicator) > leader.getLastLogIndex());
+                    Await.until(
+                            "it has answered", () -> Replicator.getNextIndex(replicator) > leader.getLastLogIndex());
                     wasLate.set(true);
                 }
                 return method.invoke(real, arguments);
@@ -110,7 +112,7 @@ final class MembersTest {
             cluster.tuning(cluster.tuning().withFreeBytesMin(Long.MAX_VALUE / 16));
             cluster.start("full");
             cluster.want(List.of("a", "b", "c", "full"), FIRST);
-            eventually(
+            Await.until(
                     "it is being added",
                     () -> cluster.leader().members().report(false).getAwaits().startsWith("node full"));
 
@@ -122,6 +124,7 @@ final class MembersTest {
 
     /** It has persisted that it should start an epoch, and is stopped before it leads. */
     @Test
+    @Tag("long")
     void theSourceOfAnAbandonedFailoverDoesNotLeadAlongsideTheNextOne() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("x", "y"))) {
             cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000));
@@ -133,7 +136,7 @@ final class MembersTest {
                     .addAllTerms(cluster.replica("y").members().report(true).getTermsList());
             cluster.stop("y");
             cluster.want(List.of("x", "y"), epoch.setNumber(1).setSource("x").build());
-            eventually(
+            Await.until(
                     "it has entered the epoch",
                     () -> cluster.replica("x").members().report(false).getEpoch() == 1);
             cluster.crash("x");

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.membership;
 
-import static io.meridian.store.Eventually.eventually;
 import static io.meridian.store.LostDiskTest.awaitLockedOut;
 import static io.meridian.store.LostDiskTest.deleteAll;
 import static io.meridian.store.LostDiskTest.stateOf;
@@ -17,6 +16,7 @@ import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.membership.Replacement.State;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +50,7 @@ final class ReplacementsTest {
             Replica empty = cluster.start("c").replica();
             awaitLockedOut(empty);
 
-            eventually("it is replaced", () -> stateOf(cluster.running("a").store(), "c") == State.DONE);
+            Await.until("it is replaced", () -> stateOf(cluster.running("a").store(), "c") == State.DONE);
 
             assertThat(ReplicaInternals.raftOf(empty).getLastLogIndex()).isGreaterThanOrEqualTo(index);
         }
@@ -62,9 +62,9 @@ final class ReplacementsTest {
             cluster.startAll();
             new TestClient().run(cluster, "SET k v");
             Store store = cluster.running("a").store();
-            eventually("nothing is to be done", () -> stateOf(store, "b") == State.DONE);
+            Await.until("nothing is to be done", () -> stateOf(store, "b") == State.DONE);
             cluster.stop("b");
-            eventually("it has not asked", () -> stateOf(store, "b") == State.REFUSED);
+            Await.until("it has not asked", () -> stateOf(store, "b") == State.REFUSED);
             cluster.stop("c");
             deleteAll(cluster.directoryOf("c"));
             awaitLockedOut(cluster.start("c").replica());
@@ -73,7 +73,7 @@ final class ReplacementsTest {
             cluster.start("b");
 
             new TestClient().run(cluster, "SET k w");
-            eventually("it is replaced", () -> stateOf(store, "c") == State.DONE);
+            Await.until("it is replaced", () -> stateOf(store, "c") == State.DONE);
             cluster.awaitEqualDigests();
         }
     }
@@ -93,7 +93,7 @@ final class ReplacementsTest {
             awaitLockedOut(empty);
             cluster.delay((from, to) -> from.equals("a") && to.equals("b") ? 600_000_000 : 0);
 
-            eventually("it is replaced", () -> stateOf(cluster.running("a").store(), "c") == State.DONE);
+            Await.until("it is replaced", () -> stateOf(cluster.running("a").store(), "c") == State.DONE);
 
             assertThat(((NodeImpl) ReplicaInternals.raftOf(cluster.replica("b")))
                             .getCurrentConf()
@@ -122,7 +122,7 @@ final class ReplacementsTest {
                     .build();
             Store store = cluster.running("a").store();
 
-            eventually("it would be refused", () -> {
+            Await.until("it would be refused", () -> {
                 var _ = members.changes().statusOf(emptyNode);
                 Replacement dryRun = store.replace("c", true).getFirst();
                 return dryRun.state() == State.REFUSED && dryRun.text().contains("only 1 of its voters are up");

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.peer;
 
-import static io.meridian.store.transport.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.store.transport.TestPeers;
+import io.meridian.testkit.Await;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -24,7 +24,7 @@ class DedicatedLoopsTest {
             assertThat(loops.acquire()).isEmpty();
 
             diskWorks.complete(true);
-            eventually("it is free", () -> loops.acquire().isPresent());
+            Await.until("it is free", () -> loops.acquire().isPresent());
             assertThat(loops.acquire()).isEmpty();
         } finally {
             diskWorks.complete(true);
@@ -48,9 +48,9 @@ class DedicatedLoopsTest {
 
                 addresses.put("b", "127.0.0.1", b.port());
 
-                eventually("a is connected", () -> a.transport().isReady("b"));
+                Await.until("a is connected", () -> a.transport().isReady("b"));
             }
-            eventually(
+            Await.until(
                     "the unauthenticated client's loop is free",
                     () -> threads.dedicated().acquire().isPresent());
         }

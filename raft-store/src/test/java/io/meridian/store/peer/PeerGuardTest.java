@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.peer;
 
-import static io.meridian.store.transport.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -9,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.meridian.proto.Hello;
 import io.meridian.store.transport.LoggedLines;
 import io.meridian.store.transport.TestPeers;
+import io.meridian.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -68,7 +68,7 @@ class PeerGuardTest {
 
             try (TestPeers other = TestPeers.start("guarded", "b", addresses, threads)) {
                 addresses.put("a", "127.0.0.1", node.port());
-                eventually("b is connected to a", () -> other.transport().isReady("a"));
+                Await.until("b is connected to a", () -> other.transport().isReady("a"));
             }
             assertThat(node.server().refusals()).isEqualTo(1);
         }

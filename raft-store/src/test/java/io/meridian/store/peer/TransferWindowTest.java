@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.store.snapshot;
+package io.meridian.store.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -8,14 +8,14 @@ import com.alipay.sofa.jraft.error.RaftError;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Section;
-import io.meridian.store.Eventually;
 import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.expiry.ActiveExpiry;
 import io.meridian.store.propose.Proposal.PendingBatch;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -298,7 +298,7 @@ public final class BatcherTest {
         log.apply(0);
 
         // Each timer checks again, and sets the next if it fired too early.
-        Eventually.eventually("the alarm ends it", () -> {
+        Await.until("the alarm ends it", () -> {
             List.copyOf(log.later).forEach(Runnable::run);
             return sizes().equals(List.of(1, 1));
         });
@@ -557,7 +557,7 @@ public final class BatcherTest {
             }
         });
 
-        Eventually.eventually("it is given up", () -> {
+        Await.until("it is given up", () -> {
             impatient.timeOutOverdue();
             return !outcomes.isEmpty();
         });

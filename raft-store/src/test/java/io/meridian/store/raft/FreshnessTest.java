@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.raft;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
@@ -10,6 +9,7 @@ import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.propose.CommitPush;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,7 @@ final class FreshnessTest {
                     assertThat(applied.await(20, TimeUnit.SECONDS)).isTrue();
                 }
                 // Not always all three: an entry that is sent late carries its own commit index.
-                eventually(
+                Await.until(
                         "commit indexes are pushed",
                         () -> cluster.leader().counters().commitPushes() > pushesBefore);
             }
@@ -56,7 +56,7 @@ final class FreshnessTest {
                 push.applied(false);
 
                 int pushes = i;
-                eventually("it is pushed", () -> counters.commitPushes() == pushes);
+                Await.until("it is pushed", () -> counters.commitPushes() == pushes);
             }
         }
     }
@@ -78,9 +78,9 @@ final class FreshnessTest {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             long index = new TestClient().run(cluster, "SET k v").index();
             Replica far = cluster.replica("far");
-            eventually("it serves", () -> far.isServing() && far.appliedIndex() >= index);
-            eventually("it is fresh", () -> far.stalenessMillis() < 1_000);
-            eventually("the leader is not stale", () -> cluster.leader().stalenessMillis() < 1_000);
+            Await.until("it serves", () -> far.isServing() && far.appliedIndex() >= index);
+            Await.until("it is fresh", () -> far.stalenessMillis() < 1_000);
+            Await.until("the leader is not stale", () -> cluster.leader().stalenessMillis() < 1_000);
 
             String leader = cluster.leaderName();
             for (String node : cluster.nodes()) {
@@ -90,7 +90,7 @@ final class FreshnessTest {
             }
 
             assertThat(leader).isNotEqualTo("far");
-            eventually("it knows that it grows old", () -> far.stalenessMillis() > 1_500);
+            Await.until("it knows that it grows old", () -> far.stalenessMillis() > 1_500);
             assertThat(TestClient.read(far, "GET k")).isEqualTo(Reply.Bulk.of("v"));
         }
     }
@@ -107,7 +107,7 @@ final class FreshnessTest {
             cluster.nodes().stream().filter(node -> !node.equals(name)).forEach(cluster::stop);
 
             long aloneNanos = System.nanoTime();
-            eventually("some time has passed", () -> System.nanoTime() - aloneNanos > 50_000_000);
+            Await.until("some time has passed", () -> System.nanoTime() - aloneNanos > 50_000_000);
 
             assertThat(leader.stalenessMillis()).isGreaterThan(25);
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.raft;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Iterator;
@@ -17,6 +16,8 @@ import io.meridian.store.peer.TransportThreads;
 import io.meridian.store.transport.PeerTransport;
 import io.meridian.store.transport.TestPeers;
 import io.meridian.store.transport.TransportNodeOptions;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ final class InlineAppendTest {
 
     private static final class OpenNode extends NonBlockingNode {
         OpenNode() {
-            super("inline", PeerTransport.peerId("a"), StoreEnvironment.SYSTEM_RANDOM, 1_000);
+            super("inline", PeerTransport.peerId("a"), StoreEnvironment.SYSTEM_RANDOM, 1_000, () -> false);
         }
 
         Lock lock() {
@@ -59,7 +60,7 @@ final class InlineAppendTest {
         RaftSettings.load();
         threads = TransportThreads.start(1);
         peers = TestPeers.start("test", "a", new PeerAddresses(), threads);
-        RaftStorage storage = new RaftStorage();
+        RaftStorage storage = new RaftStorage(NodeClock.ofSystem());
         storage.beforeLogOpens(() -> node.install(log));
         TransportNodeOptions options = peers.transport().nodeOptions();
         options.setInitialConf(new Configuration(List.of(PeerTransport.peerId("a"))));
@@ -76,7 +77,7 @@ final class InlineAppendTest {
             }
         });
         assertThat(node.init(options)).isTrue();
-        eventually("it leads", node::isLeader);
+        Await.until("it leads", node::isLeader);
         log.addLastLogIndexListener(_ -> appenders.add(Thread.currentThread()));
     }
 
@@ -97,7 +98,7 @@ final class InlineAppendTest {
     @Test
     void theProposingThreadAppendsTheEntry() {
         // Another thread may hold a lock at any moment.
-        eventually(
+        Await.until(
                 "it was not handed over",
                 () -> propose(1).join().isOk() && appenders.getLast().equals(Thread.currentThread()));
     }
@@ -134,7 +135,7 @@ final class InlineAppendTest {
     }
 
     private Thread eventuallyAppender() {
-        eventually("the queue's own thread appends", () -> !appenders.isEmpty());
+        Await.until("the queue's own thread appends", () -> !appenders.isEmpty());
         return appenders.getFirst();
     }
 }

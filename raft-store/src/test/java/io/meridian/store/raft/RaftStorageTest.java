@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.time.NodeClock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +37,14 @@ class RaftStorageTest {
 
     @Test
     void aVoteIsPersistedAsItWasCast() {
-        RaftMetaStorage votes = open(new RaftStorage());
+        RaftMetaStorage votes = open(new RaftStorage(NodeClock.ofSystem()));
         assertThat(votes.getTerm()).isZero();
         assertThat(votes.getVotedFor().isEmpty()).isTrue();
 
         assertThat(votes.setTermAndVotedFor(5, CANDIDATE)).isTrue();
-        assertThat(open(new RaftStorage()).getVotedFor()).isEqualTo(CANDIDATE);
+        assertThat(open(new RaftStorage(NodeClock.ofSystem())).getVotedFor()).isEqualTo(CANDIDATE);
         assertThat(votes.setTermAndVotedFor(6, PeerId.emptyPeer())).isTrue();
-        RaftMetaStorage again = open(new RaftStorage());
+        RaftMetaStorage again = open(new RaftStorage(NodeClock.ofSystem()));
 
         assertThat(again.getTerm()).isEqualTo(6);
         assertThat(again.getVotedFor().isEmpty()).isTrue();
@@ -52,7 +53,7 @@ class RaftStorageTest {
     /** Any flipped bit might change the term or the candidate, and allow a second vote. */
     @Test
     void aVoteWithADamagedBitIsRefused() throws Exception {
-        open(new RaftStorage()).setTermAndVotedFor(5, CANDIDATE);
+        open(new RaftStorage(NodeClock.ofSystem())).setTermAndVotedFor(5, CANDIDATE);
         byte[] complete = Files.readAllBytes(directory.resolve("vote"));
         for (int bit = 0; bit < complete.length * 8; bit++) {
             byte[] damaged = complete.clone();
@@ -64,7 +65,7 @@ class RaftStorageTest {
 
     @Test
     void aTornVoteIsRefused() throws Exception {
-        open(new RaftStorage()).setTermAndVotedFor(5, CANDIDATE);
+        open(new RaftStorage(NodeClock.ofSystem())).setTermAndVotedFor(5, CANDIDATE);
         byte[] complete = Files.readAllBytes(directory.resolve("vote"));
         for (int length = 0; length < complete.length; length++) {
             assertRefused(Arrays.copyOf(complete, length));
@@ -73,7 +74,7 @@ class RaftStorageTest {
 
     private void assertRefused(byte[] vote) throws Exception {
         Files.write(directory.resolve("vote"), vote);
-        RaftStorage storage = new RaftStorage();
+        RaftStorage storage = new RaftStorage(NodeClock.ofSystem());
 
         assertThat(storage.createRaftMetaStorage(directory.toString(), new RaftOptions())
                         .init(voteOptions()))
@@ -86,7 +87,7 @@ class RaftStorageTest {
     /** JRaft stays in the new term, and asks to persist a vote in it. */
     @Test
     void afterAFailedWriteThereIsNoVoteUntilTheNextStart() throws Exception {
-        RaftMetaStorage votes = open(new RaftStorage());
+        RaftMetaStorage votes = open(new RaftStorage(NodeClock.ofSystem()));
         votes.setTermAndVotedFor(5, CANDIDATE);
         Path inTheWay = Files.createDirectory(directory.resolve("vote.tmp"));
         assertThat(votes.setTermAndVotedFor(6, PeerId.emptyPeer())).isFalse();
@@ -95,7 +96,7 @@ class RaftStorageTest {
         assertThat(votes.setVotedFor(PeerTransport.peerId("d"))).isFalse();
         assertThat(votes.setTermAndVotedFor(7, CANDIDATE)).isFalse();
 
-        RaftMetaStorage again = open(new RaftStorage());
+        RaftMetaStorage again = open(new RaftStorage(NodeClock.ofSystem()));
         assertThat(again.getTerm()).isEqualTo(5);
         assertThat(again.getVotedFor()).isEqualTo(CANDIDATE);
         again.shutdown();
@@ -104,7 +105,7 @@ class RaftStorageTest {
 
     @Test
     void theTermIsThatOfTheLatestVoteEvenAfterARestart() {
-        RaftStorage storage = new RaftStorage();
+        RaftStorage storage = new RaftStorage(NodeClock.ofSystem());
         assertThat(storage.term()).isZero();
         RaftMetaStorage votes = open(storage);
 
@@ -115,7 +116,7 @@ class RaftStorageTest {
         votes.setTerm(6);
         assertThat(storage.term()).isEqualTo(6);
 
-        RaftStorage again = new RaftStorage();
+        RaftStorage again = new RaftStorage(NodeClock.ofSystem());
         open(again);
         assertThat(again.term()).isEqualTo(6);
     }

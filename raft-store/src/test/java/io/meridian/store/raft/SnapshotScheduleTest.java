@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.raft;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,7 +15,8 @@ import io.meridian.store.TestClient;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.DatabaseWalk;
 import io.meridian.store.state.DigestCoordinator;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
+    @Tag("long")
     void repeatedDigestsDoNotStarveASnapshot() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
             cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1 << 20)));
@@ -62,7 +64,7 @@ final class SnapshotScheduleTest {
                 for (int i = 0; i < 3; i++) {
                     long saved = replica.counters().snapshotsSaved();
                     fill(cluster, 30);
-                    eventually("a snapshot is saved", () -> replica.counters().snapshotsSaved() > saved);
+                    Await.until("a snapshot is saved", () -> replica.counters().snapshotsSaved() > saved);
                 }
                 // Nor a backup's snapshot.
                 replica.source().save().snapshot().close();
@@ -75,6 +77,7 @@ final class SnapshotScheduleTest {
 
     /** Two threads ask, so that a digest is always requested. */
     @Test
+    @Tag("long")
     void repeatedDigestsDoNotStarveAnExport() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
             cluster.startAll();
@@ -93,8 +96,8 @@ final class SnapshotScheduleTest {
             try {
                 bothAsk.await();
                 for (int i = 0; i < 3; i++) {
-                    eventually("a digest is wanted", ReplicaInternals.digestCoordinatorOf(replica)::isRequested);
-                    eventually("a walk begins", () -> {
+                    Await.until("a digest is wanted", ReplicaInternals.digestCoordinatorOf(replica)::isRequested);
+                    Await.until("a walk begins", () -> {
                         Optional<DatabaseWalk> walk = replica.walk(0);
                         walk.ifPresent(DatabaseWalk::close);
                         return walk.isPresent();
@@ -132,6 +135,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
+    @Tag("long")
     void aLeaderSavesNoSnapshotWhileAnotherReplicaNeedsTheLog() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("far"))) {
             cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1 << 20)));
@@ -148,7 +152,7 @@ final class SnapshotScheduleTest {
             assertThat(replica.counters().snapshotsSaved()).isEqualTo(saved);
 
             fill(cluster, 30);
-            eventually("but not for ever", () -> replica.counters().snapshotsSaved() > saved);
+            Await.until("but not for ever", () -> replica.counters().snapshotsSaved() > saved);
         }
     }
 

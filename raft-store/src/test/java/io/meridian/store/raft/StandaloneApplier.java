@@ -20,7 +20,7 @@ import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.EffectListeners;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica.ReadCompletion;
 import io.meridian.engine.entry.Replica.ReadPosition;
 import io.meridian.store.read.LinearizableRead.Attempt;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.read;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
@@ -17,8 +16,9 @@ import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.peer.PeerSecret;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.peer.TransportThreads;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.TestPeers;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -72,18 +72,18 @@ final class ProbeLinkTest {
     @Test
     void aSlowLeaderKeepsItsConnectionAndGetsOneProbePerAnswer() {
         tick(UNANSWERED_MAX);
-        eventually("the probes have arrived", () -> questions.get() == UNANSWERED_MAX);
+        Await.until("the probes have arrived", () -> questions.get() == UNANSWERED_MAX);
 
         for (int i = 1; i <= 10; i++) {
             int number = i;
             tick(10);
             streams.getFirst()
                     .onNext(FreshnessAnswer.newBuilder().setNumber(number).build());
-            eventually("the late answer is received", () -> answers.get() == number);
+            Await.until("the late answer is received", () -> answers.get() == number);
         }
         tick(10);
 
-        eventually("each answer has allowed a probe", () -> questions.get() == UNANSWERED_MAX + 10);
+        Await.until("each answer has allowed a probe", () -> questions.get() == UNANSWERED_MAX + 10);
         assertThat(streams).hasSize(1);
     }
 
@@ -94,11 +94,11 @@ final class ProbeLinkTest {
 
     private void staySilentUntilReconnected() {
         tick(UNANSWERED_MAX);
-        eventually("the probes have arrived", () -> questions.get() == UNANSWERED_MAX);
+        Await.until("the probes have arrived", () -> questions.get() == UNANSWERED_MAX);
 
         tick(25);
 
-        eventually("a second stream is open", () -> streams.size() == 2);
+        Await.until("a second stream is open", () -> streams.size() == 2);
     }
 
     @Test
@@ -111,7 +111,7 @@ final class ProbeLinkTest {
                         .setNumber(UNANSWERED_MAX + 1)
                         .build());
 
-        eventually("the answer after 8 s is received", () -> answers.get() == 1);
+        Await.until("the answer after 8 s is received", () -> answers.get() == 1);
         assertThat(streams).hasSize(2);
     }
 

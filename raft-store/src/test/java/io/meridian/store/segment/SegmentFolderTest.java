@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment;
 
-import static io.meridian.store.Eventually.eventually;
 import static io.meridian.store.segment.TestOwner.DATABASE;
 import static io.meridian.store.segment.TestSegment.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,8 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.engine.segment.SegmentReader.Range;
-import io.meridian.engine.testing.Suite;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -31,12 +31,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A folder of segments on the real file system. {@code -Dseed=123} repeats a run. */
+@Tag("scaled")
 final class SegmentFolderTest {
     private static final String GROUP = "here/0";
 
@@ -161,7 +163,7 @@ final class SegmentFolderTest {
         List<SegmentAppend> appends = commit(1, 100);
         FutureTask<Bytes> read = new FutureTask<>(() -> readFrom(0));
         Thread reader = Thread.ofPlatform().start(read);
-        eventually("the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
+        Await.until("the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
 
         folder.writer().write(appends);
         folder.writer().endEntry();

@@ -11,7 +11,7 @@ import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.raft.RaftSettings;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
-import io.meridian.store.time.NodeClock;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.snapshot;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -11,6 +10,7 @@ import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.peer.LinkDelay;
 import io.meridian.store.wire.TransportStats;
+import io.meridian.testkit.Await;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,9 +56,9 @@ final class SnapshotInstallerTest {
 
                 Replica far = cluster.start("far").replica();
 
-                eventually("it has loaded a snapshot", () -> far.counters().snapshotsLoaded() > 0);
+                Await.until("it has loaded a snapshot", () -> far.counters().snapshotsLoaded() > 0);
                 long written = writing.index();
-                eventually("it follows", () -> far.appliedIndex() >= written);
+                Await.until("it follows", () -> far.appliedIndex() >= written);
                 assertThat(far.counters().snapshotsLoaded()).isEqualTo(1);
             }
             cluster.awaitEqualDigests();
@@ -77,16 +77,16 @@ final class SnapshotInstallerTest {
             cluster.delay(FAR);
             Replica far = cluster.start("far").replica();
             Path partial = cluster.groupDirectoryOf("far").resolve("snapshot/partial");
-            eventually("a part of it has come", () -> partial.toFile().length() > 4 * KIB * KIB);
+            Await.until("a part of it has come", () -> partial.toFile().length() > 4 * KIB * KIB);
 
             cluster.cut("far");
-            eventually(
+            Await.until(
                     "the leader has noticed",
                     () -> !cluster.running("a").transport().isConnected("far"));
             assertThat(far.counters().snapshotsLoaded()).isZero();
             cluster.heal("far");
 
-            eventually("it has come wholly", () -> far.counters().snapshotsLoaded() == 1);
+            Await.until("it has come wholly", () -> far.counters().snapshotsLoaded() == 1);
             long sent = cluster.running("a").transport().counters().bytesSent() - before.bytesSent();
             assertThat(sent).as("bytes sent").isLessThan((long) KEYS * VALUE_BYTES + 4 * KIB * KIB);
             cluster.awaitEqualDigests();
@@ -105,14 +105,14 @@ final class SnapshotInstallerTest {
             cluster.compactLog();
             cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1)));
             Replica far = cluster.start("far").replica();
-            eventually("it has loaded a snapshot", () -> far.counters().snapshotsLoaded() > 0);
+            Await.until("it has loaded a snapshot", () -> far.counters().snapshotsLoaded() > 0);
             File[] received = cluster.groupDirectoryOf("far")
                     .resolve("snapshot")
                     .toFile()
                     .listFiles((_, name) -> name.startsWith("snapshot_"));
             assertThat(received).isNotEmpty();
 
-            eventually("the received snapshot is deleted", () -> {
+            Await.until("the received snapshot is deleted", () -> {
                 TestClient.untilApplied(cluster::leader, client.batch(write));
                 return Stream.of(received).noneMatch(File::exists);
             });

@@ -21,12 +21,12 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.testing.Batches;
 import io.meridian.engine.value.StringValue;
-import io.meridian.store.Eventually;
 import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,7 +71,7 @@ final class AppliedStateTest {
             LockSupport.parkNanos(1_200_000);
             return Reply.OK;
         }));
-        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values());
+        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values(), AllCommands.PARTS);
     }
 
     private Mutation make() {
@@ -243,7 +243,7 @@ final class AppliedStateTest {
 
         state.inspect(_ -> {
             applier.start();
-            Eventually.eventually("the entry waits", state.lock()::isWriterWaiting);
+            Await.until("the entry waits", state.lock()::isWriterWaiting);
 
             assertThat(lookShortlyAt(1_000)).isEqualTo(Reply.OK);
             assertThatThrownBy(() -> lookShortlyAt(5_000)).isInstanceOf(LongQueryException.class);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +15,8 @@ import io.meridian.engine.testing.Batches;
 import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -122,7 +122,7 @@ final class OldValuesTest {
 
         assertThatThrownBy(() -> state.walks().take(() -> cursor.take(1))).hasMessageContaining("made no progress");
         state.close(cursor);
-        eventually("the next one can begin", () -> state.beginSnapshot().isPresent());
+        Await.until("the next one can begin", () -> state.beginSnapshot().isPresent());
     }
 
     @Test

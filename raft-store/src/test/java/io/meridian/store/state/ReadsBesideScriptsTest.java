@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -22,7 +21,8 @@ import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.lock.GroupLock;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -192,7 +192,7 @@ final class ReadsBesideScriptsTest {
 
     private void pauseFor(KeyspaceView keys, Runnable writer) {
         Thread.ofPlatform().daemon().start(writer);
-        eventually("a writer waits", () -> state.lock().isWriterWaiting());
+        Await.until("a writer waits", () -> state.lock().isWriterWaiting());
         Objects.requireNonNull(keys.pause()).letWritesPass();
     }
 

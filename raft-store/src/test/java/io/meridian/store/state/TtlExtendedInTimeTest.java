@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
-import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -20,7 +19,8 @@ import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.store.time.GroupClock;
-import io.meridian.store.time.NodeClock;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -92,12 +92,12 @@ final class TtlExtendedInTimeTest {
 
         Reply meanwhile = state.read(_ -> {
             applier.start();
-            eventually("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
+            Await.until("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
             return answer(LOOK);
         });
 
         assertThat(meanwhile).isEqualTo(UNSETTLED);
-        eventually("the key is kept", () -> answer(LOOK).equals(Reply.OK));
+        Await.until("the key is kept", () -> answer(LOOK).equals(Reply.OK));
     }
 
     /** It reads the clock only when it meets the key, so it must check for a waiting entry at that point. */
@@ -116,7 +116,7 @@ final class TtlExtendedInTimeTest {
             @Override
             public Reply on(KeyspaceView keys) {
                 applier.start();
-                eventually("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
+                Await.until("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
                 pass(2_000);
                 return LOOK.on(keys);
             }
@@ -140,7 +140,7 @@ final class TtlExtendedInTimeTest {
 
         Reply meanwhile = state.read(_ -> {
             applier.start();
-            eventually("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
+            Await.until("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
             return answer(LOOK);
         });
 
@@ -153,7 +153,7 @@ final class TtlExtendedInTimeTest {
         CommandBatch batch = new CommandBatch(2, 1);
         batch.read(0, 0, LOOK);
         PendingBatch reads = new PendingBatch(batch, AppliedStateTest.NOBODY, System.nanoTime());
-        eventually("they have waited", () -> reads.waitedMillis(System.nanoTime()) > 400);
+        Await.until("they have waited", () -> reads.waitedMillis(System.nanoTime()) > 400);
         pass(400);
 
         assertThat(state.answerNow(reads, 1, new ScriptBudget())).isTrue();

@@ -3,6 +3,7 @@ package io.meridian.store.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.time.NodeClock;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes start together. The probing one may be suspended, which stops its monotonic clock. */

@@ -3,6 +3,7 @@ package io.meridian.store.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.time.NodeClock;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.transport;
 
-import static io.meridian.store.transport.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ final class LearnerHeartbeatsTest {
 
         beat(7, 7, 100);
 
-        eventually("it is answered", () -> outcomes.size() == 2);
+        Await.until("it is answered", () -> outcomes.size() == 2);
         assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(80_000_000);
     }
 
@@ -79,7 +79,7 @@ final class LearnerHeartbeatsTest {
         beat(7, 7, FOREVER_MILLIS);
         isConnected = false;
         beat(7, 7, 1);
-        eventually("it has failed", () -> outcomes.getLast() instanceof RemotingException);
+        Await.until("it has failed", () -> outcomes.getLast() instanceof RemotingException);
         isConnected = true;
 
         beat(7, 7, FOREVER_MILLIS);

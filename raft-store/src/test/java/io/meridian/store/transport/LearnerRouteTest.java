@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.transport;
 
-import static io.meridian.store.transport.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +26,8 @@ import io.meridian.store.peer.PeerAddresses;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.peer.PeerSecret;
 import io.meridian.store.peer.TransportThreads;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -98,8 +99,8 @@ final class LearnerRouteTest {
         start("y").rpcServer().registerProcessor(y);
         leader.regions().set(Map.of("a", "home", "x", "far", "y", "far", "old", "far"), true);
         far = Objects.requireNonNull(leader.regions().of("x"));
-        eventually("a is connected", () -> leader.isReady("x") && leader.isReady("y"));
-        eventually("y is fed through x", () -> {
+        Await.until("a is connected", () -> leader.isReady("x") && leader.isReady("y"));
+        Await.until("y is fed through x", () -> {
             send("x", next("x")).join();
             send("y", next("y")).join();
             return far.relayedNodes() == 1;
@@ -141,7 +142,7 @@ final class LearnerRouteTest {
                 assertThat(outcome).isEqualTo(answerTo(sent.get(i)));
             }
         }
-        eventually("y is fed again", () -> send("y", next("y")).join() instanceof AppendEntriesResponse);
+        Await.until("y is fed again", () -> send("y", next("y")).join() instanceof AppendEntriesResponse);
         assertThat(y.taken.stream().map(AppendEntriesRequest::getPrevLogIndex).toList())
                 .isSorted()
                 .doesNotHaveDuplicates();
@@ -168,7 +169,7 @@ final class LearnerRouteTest {
     void aRelayThatReachesNoNeighbourIsReplaced() {
         knownToX.remove("y");
 
-        eventually("x is fed through y", () -> {
+        Await.until("x is fed through y", () -> {
             send("x", next("x")).join();
             send("y", next("y")).join();
             return relay().equals("y") && far.relayedNodes() == 1;
@@ -184,7 +185,7 @@ final class LearnerRouteTest {
 
         assertThat(far.relayedNodes()).isZero();
         assertThat(relay()).isEqualTo("x");
-        eventually("y is fed through x again", () -> {
+        Await.until("y is fed through x again", () -> {
             send("y", next("y")).join();
             return far.relayedNodes() == 1;
         });
@@ -238,8 +239,8 @@ final class LearnerRouteTest {
         CompletableFuture<Object> outcome = new CompletableFuture<>();
         InvokeCallback callback = (reply, error) -> outcome.complete(error == null ? reply : error);
         RelayBatch.Builder trial = RelayBatch.newBuilder().setTarget("x");
-        try (RelaySender feed =
-                new RelaySender(Objects.requireNonNull(far.relay.get()).link(), leader.regions(), thread)) {
+        try (RelaySender feed = new RelaySender(
+                Objects.requireNonNull(far.relay.get()).link(), leader.regions(), thread, NodeClock.ofSystem())) {
             assertThatThrownBy(() -> feed.add(trial, null, callback, 20_000)).isInstanceOf(RemotingException.class);
             assertThat(outcome).isNotDone();
 
@@ -252,7 +253,7 @@ final class LearnerRouteTest {
 
     @Test
     void aLearnerThatIsNotARelayProcessesEntriesOnTheReadingThread() {
-        eventually("they are taken there", () -> {
+        Await.until("they are taken there", () -> {
             send("y", next("y")).join();
             return y.wasTakenWhereRead;
         });
@@ -288,7 +289,7 @@ final class LearnerRouteTest {
                 .start();
         try {
             addresses.put("old", "127.0.0.1", old.getPort());
-            eventually("a is connected", () -> leader.isReady("old"));
+            Await.until("a is connected", () -> leader.isReady("old"));
             AppendEntriesRequest request = next("old");
 
             var _ = send("old", request);

@@ -13,6 +13,7 @@ import io.meridian.proto.RaftMessageKind;
 import io.meridian.proto.Welcome;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.wire.TransportCounters;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,8 @@ final class OutboundStreamTest {
                 TransportOptions.defaults(),
                 new TransportCounters(),
                 Runnable::run,
-                1);
+                1,
+                NodeClock.ofSystem());
 
         assertThatThrownBy(() -> stream.call(
                         RaftMessageKind.RAFT_MESSAGE_UNSPECIFIED,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.transport;
 
-import static io.meridian.store.transport.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,6 +25,7 @@ import io.meridian.store.peer.DedicatedLoops;
 import io.meridian.store.peer.PeerAddresses;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.peer.TransportThreads;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ class PeerTransportTest {
     void requestsAreAnswered() throws Exception {
         TestPeers a = start("test", "a");
         start("test", "b");
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
 
         Object reply = call(a, "b", PING, 5_000).get(10, TimeUnit.SECONDS);
 
@@ -90,7 +90,7 @@ class PeerTransportTest {
     void theTermOfAnotherNodesReplicaCanBeQueried() throws Exception {
         TestPeers a = start("test", "a");
         TestPeers b = start("test", "b");
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
         b.transport().answerTerm("g", 0, () -> 7);
 
         assertThat(term(a, "b", "g")).isEqualTo(7);
@@ -112,10 +112,10 @@ class PeerTransportTest {
             TestPeers b = start("other", "b");
             TestPeers a = start("test", "a");
 
-            eventually("b has refused a", () -> b.server().refusals() > 0);
+            Await.until("b has refused a", () -> b.server().refusals() > 0);
 
             assertThat(a.transport().isConnected("b")).isFalse();
-            eventually(
+            Await.until(
                     "it is logged",
                     () -> !logged.containing("cluster is 'test', here it is 'other'")
                             .isEmpty());
@@ -128,7 +128,7 @@ class PeerTransportTest {
         TestPeers b = start("test", "b");
         addresses.put("c", "127.0.0.1", b.port());
 
-        eventually("b has refused to be c", () -> b.server().refusals() > 0);
+        Await.until("b has refused to be c", () -> b.server().refusals() > 0);
 
         assertThat(a.transport().isConnected("c")).isFalse();
     }
@@ -137,14 +137,14 @@ class PeerTransportTest {
     void aMovedNodeIsFoundAtItsNewAddress() throws Exception {
         TestPeers a = start("test", "a");
         TestPeers b = start("test", "b");
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
         b.close();
-        eventually("a has noticed", () -> !a.transport().isConnected("b"));
+        Await.until("a has noticed", () -> !a.transport().isConnected("b"));
 
         TestPeers moved = start("test", "b");
 
         assertThat(moved.port()).isNotEqualTo(b.port());
-        eventually("a is connected again", () -> a.transport().isReady("b"));
+        Await.until("a is connected again", () -> a.transport().isReady("b"));
         assertThat(call(a, "b", PING, 5_000).get(10, TimeUnit.SECONDS)).isInstanceOf(ErrorResponse.class);
     }
 
@@ -153,11 +153,11 @@ class PeerTransportTest {
     void aStreamOutlivesTheCallDuringWhichItWasOpened() throws Exception {
         TestPeers a = start("test", "a");
         start("test", "b");
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
         long disconnects;
         try (Context.CancellableContext served = Context.current().withCancellation()) {
             served.run(() -> a.transport().reconnect("b", "the test asks for it"));
-            eventually("a is connected again", () -> a.transport().isReady("b"));
+            Await.until("a is connected again", () -> a.transport().isReady("b"));
             disconnects = a.transport().counters().disconnects();
         }
 
@@ -184,11 +184,12 @@ class PeerTransportTest {
 
         start("test", "b");
 
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
     }
 
     /** Calls time out, and the first reply takes longer than a stream may be silent. */
     @Test
+    @Tag("long")
     void aLinkToASlowPeerIsNotReopenedForever() throws Exception {
         TransportOptions usual = TransportOptions.defaults();
         TransportOptions options = new TransportOptions(
@@ -205,7 +206,7 @@ class PeerTransportTest {
         start("test", "b");
         CompletableFuture<Object> answered = new CompletableFuture<>();
 
-        eventually("a call outlasts the peer's delay", () -> {
+        Await.until("a call outlasts the peer's delay", () -> {
             var _ = call(a, "b", PING, 50);
             var _ = call(a, "b", PING, 60_000).thenAccept(answered::complete);
             return answered.isDone();
@@ -217,7 +218,7 @@ class PeerTransportTest {
         TestPeers a = start("test", "a");
         TestPeers b = start("test", "b");
         b.transport().rpcServer().registerProcessor(processor(PingRequest.class, (_, _) -> {}));
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
 
         CompletableFuture<Object> reply = call(a, "b", PING, 50);
 
@@ -237,7 +238,7 @@ class PeerTransportTest {
         b.transport()
                 .rpcServer()
                 .registerProcessor(processor(AppendEntriesRequest.class, (context, _) -> received.complete(context)));
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
         CompletableFuture<Object> reply = call(a, "b", entries(1, 4_000_000), 50);
         RpcContext waiting = received.get(10, TimeUnit.SECONDS);
 
@@ -264,13 +265,13 @@ class PeerTransportTest {
                 closed.incrementAndGet();
             }
         });
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
         CompletableFuture<Object> reply = call(a, "b", PING, 60_000);
 
         connection.get(10, TimeUnit.SECONDS).close();
 
         assertThatThrownBy(() -> reply.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(RemotingException.class);
-        eventually(
+        Await.until(
                 "a has connected again",
                 () -> a.transport().isReady("b") && a.transport().counters().connects() == 3);
         b.close();
@@ -287,13 +288,13 @@ class PeerTransportTest {
             assertThat(entries.getData().size()).isEqualTo(size((int) entries.getPrevLogIndex()));
             indices.add(entries.getPrevLogIndex());
         }));
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
 
         for (int i = 0; i < 200; i++) {
             a.transport().call("b", entries(i, size(i)), (_, _) -> {}, 60_000);
         }
 
-        eventually("all have come", () -> indices.size() == 200);
+        Await.until("all have come", () -> indices.size() == 200);
         assertThat(indices).isSorted();
     }
 
@@ -310,12 +311,12 @@ class PeerTransportTest {
             }
             context.sendResponse(FINE);
         }));
-        eventually(
+        Await.until(
                 "all are connected",
                 () -> a.transport().isReady("b") && c.transport().isReady("b"));
 
         CompletableFuture<Object> held = call(a, "b", entries(1, 10), 60_000);
-        eventually("the entries wait", () -> wasDedicated.size() == 1);
+        Await.until("the entries wait", () -> wasDedicated.size() == 1);
 
         assertThat(call(a, "b", PING, 60_000).get(60, TimeUnit.SECONDS)).isInstanceOf(ErrorResponse.class);
         assertThat(call(c, "b", entries(1, 10), 60_000).get(60, TimeUnit.SECONDS))
@@ -331,7 +332,7 @@ class PeerTransportTest {
         b.transport()
                 .rpcServer()
                 .registerProcessor(processor(AppendEntriesRequest.class, (context, _) -> context.sendResponse(FINE)));
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
         CompletableFuture<Thread> handler = new CompletableFuture<>();
         InvokeCallback waits = new InvokeCallback() {
             @Override
@@ -366,11 +367,11 @@ class PeerTransportTest {
             diskWorks.join();
             context.sendResponse(FINE);
         }));
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
         var _ = call(a, "b", entries(1, 10), 60_000);
-        eventually("the first entries wait", () -> takers.size() == 1);
+        Await.until("the first entries wait", () -> takers.size() == 1);
         a.transport().reconnect("b", "for the test");
-        eventually("a is connected again", () -> a.transport().isReady("b"));
+        Await.until("a is connected again", () -> a.transport().isReady("b"));
 
         assertThat(call(a, "b", entries(2, 10), 60_000).get(60, TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(
@@ -379,7 +380,7 @@ class PeerTransportTest {
         assertThat(takers).hasSize(1);
 
         diskWorks.complete(true);
-        eventually(
+        Await.until(
                 "entries are taken again",
                 () -> call(a, "b", entries(2, 10), 60_000).join().equals(FINE));
     }
@@ -388,13 +389,13 @@ class PeerTransportTest {
     void aRequestTooLongForThePeerClosesOnlyTheStream() throws Exception {
         TestPeers a = start("test", "a");
         start("test", "b");
-        eventually("a is connected", () -> a.transport().isReady("b"));
+        Await.until("a is connected", () -> a.transport().isReady("b"));
 
         CompletableFuture<Object> reply =
                 call(a, "b", entries(1, TransportOptions.defaults().messageBytesMax()), 60_000);
 
         assertThatThrownBy(() -> reply.get(20, TimeUnit.SECONDS)).hasCauseInstanceOf(RemotingException.class);
-        eventually("a is connected again", () -> a.transport().isReady("b"));
+        Await.until("a is connected again", () -> a.transport().isReady("b"));
     }
 
     @Test

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.transport;
 
-import static io.meridian.store.transport.Eventually.eventually;
-
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
@@ -24,6 +22,8 @@ import io.meridian.store.peer.PeerServer;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.peer.TransportThreads;
 import io.meridian.store.raft.RaftStorage;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -106,7 +106,7 @@ final class RaftCluster implements AutoCloseable {
         }
         String first = VOTERS.getFirst();
         PeerTransport transport = cluster.running(first).transport();
-        eventually(
+        Await.until(
                 "the first voter is connected",
                 () -> nodes.stream().allMatch(peer -> peer.equals(first) || transport.isReady(peer)));
         cluster.elect(first);
@@ -119,7 +119,7 @@ final class RaftCluster implements AutoCloseable {
         PeerIdentity self = PeerIdentity.starting(cluster, name, 0, PeerSecret.NONE, TestPeers.LEVELS);
         TransportOptions limits = shape.limits();
         PeerChannels channels = new PeerChannels(self, addresses, threads, limits, shape.delay(), Optional.empty());
-        PeerTransport transport = PeerTransport.open(self, addresses, channels, threads, limits);
+        PeerTransport transport = PeerTransport.open(self, addresses, channels, threads, limits, NodeClock.ofSystem());
         PeerServer server = PeerServer.start(new PeerServer.Settings(
                 self,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -141,7 +141,7 @@ final class RaftCluster implements AutoCloseable {
         options.setSnapshotUri(home.resolve("snapshot").toString());
         options.setSnapshotIntervalSecs(0);
         options.setElectionTimeoutMs(shape.electionTimeoutMillis());
-        options.setServiceFactory(new RaftStorage());
+        options.setServiceFactory(new RaftStorage(NodeClock.ofSystem()));
         options.setDisableCli(true);
         options.setSharedTimerPool(true);
         options.setRpcProcessorThreadPoolSize(6);
@@ -158,7 +158,7 @@ final class RaftCluster implements AutoCloseable {
         Running node = Objects.requireNonNull(running.remove(name));
         CountDownLatch stopped = new CountDownLatch(1);
         node.raft().shutdown(_ -> stopped.countDown());
-        eventually(name + " has stopped", () -> stopped.getCount() == 0);
+        Await.until(name + " has stopped", () -> stopped.getCount() == 0);
         node.transport().close();
         node.server().close();
     }
@@ -194,11 +194,11 @@ final class RaftCluster implements AutoCloseable {
                         // This request did not come over the network.
                     }
                 });
-        eventually("a leader started", () -> leaderNow().isPresent());
+        Await.until("a leader started", () -> leaderNow().isPresent());
     }
 
     Running leader() {
-        eventually("there is a leader", () -> leaderNow().isPresent());
+        Await.until("there is a leader", () -> leaderNow().isPresent());
         return leaderNow().orElseThrow();
     }
 

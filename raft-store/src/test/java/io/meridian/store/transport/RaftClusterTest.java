@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.transport;
 
-import static io.meridian.store.transport.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -14,6 +13,7 @@ import io.meridian.store.peer.LinkDelay;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.transport.RaftCluster.Running;
 import io.meridian.store.transport.RaftCluster.Shape;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -53,14 +54,14 @@ class RaftClusterTest {
             Running second = cluster.leader();
             cluster.addMany(second, 100, 64);
             Running restarted = cluster.startNode("a");
-            eventually("a has what it missed", () -> restarted.machine().sum.get() == 200);
+            Await.until("a has what it missed", () -> restarted.machine().sum.get() == 200);
 
-            eventually(
+            Await.until(
                     "leadership moves to a",
                     () -> second.raft()
                             .transferLeadershipTo(PeerTransport.peerId("a"))
                             .isOk());
-            eventually("a leads", () -> cluster.leader().equals(restarted));
+            Await.until("a leads", () -> cluster.leader().equals(restarted));
             cluster.addMany(restarted, 100, 64);
             assertThat(cluster.readAt(cluster.running("far")).get(10, TimeUnit.SECONDS))
                     .isEqualTo(300);
@@ -68,6 +69,7 @@ class RaftClusterTest {
     }
 
     @Test
+    @Tag("long")
     void entriesOfUpTo64MebibytesCauseNoElection() throws Exception {
         int mib = 1 << 20;
         try (SmallDisk disk = inMemory();
@@ -80,7 +82,8 @@ class RaftClusterTest {
             cluster.addMany(leader, 1, 64 * mib);
 
             for (Running node : cluster.running().values()) {
-                eventually("all is applied everywhere", () -> node.machine().sum.get() == 6);
+                Await.until(
+                        "all is applied everywhere", () -> node.machine().sum.get() == 6);
             }
             assertThat(cluster.leaderStarts()).isEqualTo(1);
         }
@@ -92,7 +95,7 @@ class RaftClusterTest {
                 SmallDisk disk = inMemory();
                 RaftCluster cluster = RaftCluster.start(disk.folder(), Shape.usual())) {
             Running leader = cluster.leader();
-            eventually(
+            Await.until(
                     "the learner is there",
                     () -> cluster.running("far").machine().applied.get() == 0
                             && cluster.readAt(cluster.running("far"))
@@ -104,7 +107,8 @@ class RaftClusterTest {
             cluster.addMany(leader, 200, 200_000);
 
             for (Running node : cluster.running().values()) {
-                eventually("all is applied everywhere", () -> node.machine().sum.get() == 200);
+                Await.until(
+                        "all is applied everywhere", () -> node.machine().sum.get() == 200);
             }
             assertThat(logged.containing("term_unmatched")).isEmpty();
             assertThat(leader.transport().counters().bytesSent()).isGreaterThan(3L * 200 * 200_000);
@@ -118,7 +122,7 @@ class RaftClusterTest {
         try (RaftCluster cluster = RaftCluster.start(directory, Shape.usual().electionTimeoutMillis(300_000))) {
             Running leader = cluster.leader();
             Running learner = cluster.running("far");
-            eventually(
+            Await.until(
                     "the leader replicates to the learner", () -> learner.raft().getLastLogIndex() > 0);
 
             for (int i = 1; i <= 20; i++) {
@@ -130,7 +134,7 @@ class RaftClusterTest {
                                 leader.machine().applied.get());
                 int written = i;
                 for (Running node : cluster.running().values()) {
-                    eventually("the write shows", () -> node.machine().sum.get() == written);
+                    Await.until("the write shows", () -> node.machine().sum.get() == written);
                 }
             }
             assertThat(leader.transport().counters().commitPushes()).isPositive();
@@ -143,7 +147,7 @@ class RaftClusterTest {
         try (RaftCluster cluster = RaftCluster.start(directory, Shape.usual().delay(wan))) {
             cluster.addMany(cluster.leader(), 10, 64);
             Running learner = cluster.running("far");
-            eventually("the learner has it", () -> learner.machine().sum.get() == 10);
+            Await.until("the learner has it", () -> learner.machine().sum.get() == 10);
 
             long start = System.nanoTime();
             long sum = cluster.readAt(learner).get(10, TimeUnit.SECONDS);
@@ -170,7 +174,7 @@ class RaftClusterTest {
 
             Running learner = cluster.startNode("far");
 
-            eventually("the learner has it all", () -> learner.machine().sum.get() == 501);
+            Await.until("the learner has it all", () -> learner.machine().sum.get() == 501);
             assertThat(learner.machine().snapshotsLoaded).hasValue(1);
             cluster.addMany(leader, 1, 64);
             assertThat(cluster.readAt(learner).get(10, TimeUnit.SECONDS)).isEqualTo(502);
@@ -178,6 +182,7 @@ class RaftClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aSilentPeerIsDisconnectedAndReconnected() throws Exception {
         Set<String> frozen = ConcurrentHashMap.newKeySet();
         LinkDelay freezing = (from, to) -> frozen.contains(from) || frozen.contains(to) ? 3_600_000_000_000L : 0;
@@ -197,14 +202,14 @@ class RaftClusterTest {
             Running leader = cluster.leader();
             cluster.addMany(leader, 10, 64);
             Running silent = cluster.running("b");
-            eventually("b has it", () -> silent.machine().sum.get() == 10);
+            Await.until("b has it", () -> silent.machine().sum.get() == 10);
 
             frozen.add("b");
             cluster.addMany(leader, 10, 64);
-            eventually("a has left b", () -> !leader.transport().isConnected("b"));
+            Await.until("a has left b", () -> !leader.transport().isConnected("b"));
             frozen.clear();
 
-            eventually("b has caught up", () -> silent.machine().sum.get() == 20);
+            Await.until("b has caught up", () -> silent.machine().sum.get() == 20);
             assertThat(leader.transport().counters().timeouts()).isPositive();
         }
     }
@@ -225,7 +230,7 @@ class RaftClusterTest {
                     .toList();
             PeerId known = others.getFirst();
             PeerId unknown = others.getLast();
-            eventually("one has it", () -> client.acknowledgedIndex(known) >= 10);
+            Await.until("one has it", () -> client.acknowledgedIndex(known) >= 10);
             ThreadId replicator = Objects.requireNonNull(client.replicator(known));
             ThreadId neverAsked = Objects.requireNonNull(client.replicator(unknown));
 
@@ -246,7 +251,7 @@ class RaftClusterTest {
 
             done.complete(null);
             reader.join();
-            eventually("the other has it", () -> client.acknowledgedIndex(unknown) >= 10);
+            Await.until("the other has it", () -> client.acknowledgedIndex(unknown) >= 10);
         }
     }
 

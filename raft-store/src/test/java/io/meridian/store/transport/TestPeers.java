@@ -10,6 +10,7 @@ import io.meridian.store.peer.PeerSecret;
 import io.meridian.store.peer.PeerServer;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.peer.TransportThreads;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +36,7 @@ public record TestPeers(PeerTransport transport, PeerServer server) implements A
             throws IOException {
         PeerIdentity self = PeerIdentity.starting(cluster, node, 0, PeerSecret.NONE, TestPeers.LEVELS);
         PeerChannels channels = new PeerChannels(self, addresses, threads, options, delay, Optional.empty());
-        PeerTransport transport = PeerTransport.open(self, addresses, channels, threads, options);
+        PeerTransport transport = PeerTransport.open(self, addresses, channels, threads, options, NodeClock.ofSystem());
         PeerServer server = PeerServer.start(new PeerServer.Settings(
                 self,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

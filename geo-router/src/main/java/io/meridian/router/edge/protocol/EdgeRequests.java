@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds the requests that an edge sends on a cache link or a pass-through connection; see docs/edge.md. */
+/** Builds the requests that an edge sends on a cache link or a pass-through connection; see docs/guides/edge.md. */
 public final class EdgeRequests {
     private EdgeRequests() {}
 

@@ -18,6 +18,10 @@ import java.util.function.LongSupplier;
  * displaces one: nobody can alter or hide an edge that is listed.
  */
 public final class EdgeRegistry {
+    /**
+     * Limit (links): Edge nodes that a node lists | {EDGES_MAX}, of which {EDGES_PER_NETWORK_MAX} from one IPv4 address
+     * or IPv6 {@code /64} | Further edges work, but are missing from the cluster status
+     */
     static final int EDGES_MAX = 256;
 
     /** So that one sender cannot fill the registry. Several edges may share an address behind a NAT. */

@@ -10,10 +10,10 @@ import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.segment.Extent;
 import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.segment.SegmentFolder;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.Throttle;
 import io.meridian.store.timer.IdlePools;
 import io.meridian.store.transport.PeerTransport;
+import io.meridian.time.NodeClock;
 import java.io.InterruptedIOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,6 +34,10 @@ public final class NodeRepair implements AutoCloseable {
     private static final long DEFAULT_BYTES_PER_SECOND = 64L << 20;
 
     private static final long SCRUB_BYTES_PER_SECOND = 256L << 20;
+    /**
+     * Limit (segments): Repairs, per node | {REPAIR_THREADS} segments at a time, at {raft.repair-bytes-per-second};
+     * they leave {ReplicaRepair.SPARE_BYTES} more disk space than learners need | They wait
+     */
     private static final int REPAIR_THREADS = 2;
 
     private final String self;
@@ -56,7 +60,7 @@ public final class NodeRepair implements AutoCloseable {
                 IdlePools.of("meridian-segment-repair", REPAIR_THREADS, Integer.MAX_VALUE),
                 clock);
         this.scrubThrottle = new Throttle(clock, SCRUB_BYTES_PER_SECOND);
-        segments.fallBackOn(new RemoteReader(shared.peers()));
+        segments.fallBackOn(new RemoteReader(shared.peers(), clock));
     }
 
     /** Sets the rate at which all replicas of the node together fetch missing segments. */

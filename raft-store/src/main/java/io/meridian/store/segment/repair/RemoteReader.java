@@ -7,6 +7,7 @@ import io.meridian.engine.segment.SegmentReader;
 import io.meridian.proto.SegmentChunk;
 import io.meridian.proto.SegmentRequest;
 import io.meridian.store.time.Throttle;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -19,6 +20,11 @@ import java.util.stream.Stream;
 
 /** Reads what the node's own replica lacks from the nearest replica that has it. Thread-safe. */
 final class RemoteReader implements SegmentReader {
+    /**
+     * Limit (segments): Reads from other nodes | {READS_MAX} per node and {STRIPE_READS_MAX} per database, each of
+     * {LocalCopies.CHUNK_BYTES_MAX} or one batch. Databases whose ids are equal modulo {STRIPES} count as one | A read
+     * waits {WAIT_SECONDS} for each limit, and then fails
+     */
     private static final int READS_MAX = 16;
 
     /** Leaves room for other databases. Those whose ids fall into one stripe share this limit. */
@@ -30,13 +36,15 @@ final class RemoteReader implements SegmentReader {
     /** The other replicas may not have applied the entry that the reader has seen. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private final NodeClock clock;
     private final SegmentPeers peers;
     private final Semaphore reads = new Semaphore(READS_MAX, true);
     private final List<Semaphore> stripes = Stream.generate(() -> new Semaphore(STRIPE_READS_MAX, true))
             .limit(STRIPES)
             .toList();
 
-    RemoteReader(SegmentPeers peers) {
+    RemoteReader(SegmentPeers peers, NodeClock clock) {
+        this.clock = clock;
         this.peers = peers;
     }
 
@@ -65,7 +73,7 @@ final class RemoteReader implements SegmentReader {
         try {
             Optional<SegmentPeers.Found> found = find(request);
             if (found.isEmpty()) {
-                Throttle.pause(RETRY_NANOS);
+                Throttle.pause(RETRY_NANOS, clock);
                 found = find(request);
             }
             return found.orElseThrow(() -> peers.haveAllAnswered()

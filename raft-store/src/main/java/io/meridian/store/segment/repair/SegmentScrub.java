@@ -4,8 +4,8 @@ package io.meridian.store.segment.repair;
 import io.meridian.store.segment.MissingSegment;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.segment.SegmentName;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.Throttle;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * time leaves the remaining files to the next one. Thread-safe.
  */
 public final class SegmentScrub {
-    /** Well below the time for which a verification waits for a replica's answer. */
+    /**
+     * Limit (segments): Verification's check of a replica's files | {READ_NANOS}, at
+     * {NodeRepair.SCRUB_BYTES_PER_SECOND} a second per node | The next one continues
+     *
+     * <p>Well below the time for which a verification waits for a replica's answer.
+     */
     private static final long READ_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -121,7 +126,7 @@ public final class SegmentScrub {
             if (clock.nanos() - startedNanos >= timeoutNanos) {
                 return "it lacks " + missing.size() + " segments, and is fetching them";
             }
-            Throttle.pause(POLL_NANOS);
+            Throttle.pause(POLL_NANOS, clock);
         }
     }
 }

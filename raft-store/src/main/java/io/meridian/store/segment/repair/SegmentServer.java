@@ -17,7 +17,12 @@ import java.util.function.Function;
 
 /** Answers other nodes' requests for segments, and for what the local replicas lack. Thread-safe. */
 public final class SegmentServer {
+    /**
+     * Limit (segments): Peers' requests for segments, per node | {THREADS} running and {WAITING_REQUESTS_MAX} waiting |
+     * The peer asks another node
+     */
     private static final int THREADS = 4;
+
     private static final int WAITING_REQUESTS_MAX = 256;
 
     private final LocalCopies local;
