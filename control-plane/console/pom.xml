@@ -5,6 +5,7 @@
     <groupId>io.meridian</groupId>
     <artifactId>meridian</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>meridian-console</artifactId>
   <name>Meridian console</name>
@@ -23,6 +24,12 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -56,7 +63,7 @@
                 <condition else="build" property="site.mode" value="skip">
                   <matches pattern="^=(true)?$" string="=${console.skip}"/>
                 </condition>
-                <exec executable="${project.basedir}/../build/console" outputproperty="site.output" resultproperty="site.status">
+                <exec executable="${project.basedir}/../../build/console" outputproperty="site.output" resultproperty="site.status">
                   <arg value="optional"/>
                   <arg value="${site.mode}"/>
                 </exec>

@@ -60,7 +60,11 @@ test("a write whose response is lost is applied once", async ({ database, balanc
   expect(await database.run("LRANGE", "jobs", 0, -1)).toEqual(["x", "y"]);
 });
 
-test("an edit of what a lagging node served does not overwrite a newer value", async ({ database, balancer, page }) => {
+test("an edit of what a lagging node served does not overwrite a newer value @long", async ({
+  database,
+  balancer,
+  page,
+}) => {
   const behind = await createDatabase();
   await behind.run("SET", "config", "a=1 b=1");
   await database.run("SET", "config", "a=1 b=2");
@@ -103,7 +107,7 @@ async function runInCli(page: Page, databaseId: string, line: string) {
   return result;
 }
 
-test("a blocking pop whose response is lost takes one element", async ({ database, balancer, page }) => {
+test("a blocking pop whose response is lost takes one element @long", async ({ database, balancer, page }) => {
   await database.run("RPUSH", "jobs", "a", "b");
   balancer.loses = /^BLPOP /;
   const result = await runInCli(page, database.id, "BLPOP jobs 0");

@@ -7,7 +7,7 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, type Page } from "@playwright/test";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const MAVEN_REPOSITORY = process.env.MAVEN_REPOSITORY ?? join(homedir(), ".m2/repository");
 
 /** Jedis and its dependencies, which Maven fetches for the server's tests. */
@@ -38,7 +38,7 @@ export async function copy(page: Page, what: string) {
 /** A folder in which snippets find their clients. Each function returns the standard output. */
 export function clientsIn(folder: string) {
   mkdirSync(folder, { recursive: true });
-  symlinkSync(join(ROOT, "server/src/test/js/node_modules"), join(folder, "node_modules"));
+  symlinkSync(join(ROOT, "integration-tests/src/test/js/node_modules"), join(folder, "node_modules"));
   copyFileSync(join(ROOT, "examples/signed-requests/sign.js"), join(folder, "sign.js"));
   writeFileSync(join(folder, "package.json"), '{"type": "module"}');
 

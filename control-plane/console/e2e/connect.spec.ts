@@ -23,7 +23,7 @@ async function rotate(page: Page) {
   await expect(page.getByRole("dialog")).toBeHidden();
 }
 
-test("each snippet of a database that was created in the console runs unchanged", async ({ page }, info) => {
+test("each snippet of a database that was created in the console runs unchanged @long", async ({ page }, info) => {
   const clients = clientsIn(info.outputPath("clients"));
   await open(page, "/databases");
   await page.getByRole("button", { name: "Create database" }).click();

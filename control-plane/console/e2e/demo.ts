@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
-const LAUNCHER = fileURLToPath(new URL("../../server/target/meridian/bin/meridian", import.meta.url));
+const LAUNCHER = fileURLToPath(new URL("../../../server/target/meridian/bin/meridian", import.meta.url));
 const FOLDER = fileURLToPath(new URL("../target/demo", import.meta.url));
 const OPTIONS = ["--regions=us-east,eu-west", "--wan=none", "--resp-port=0", "--rest-port=0"];
 /**

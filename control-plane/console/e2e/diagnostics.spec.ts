@@ -62,7 +62,7 @@ test("finds a slow command of another node, and resets the log", async ({ page, 
   await expect(page.getByText("No slow commands")).toBeVisible();
 });
 
-test("monitors another node's commands as text", async ({ page, database }) => {
+test("monitors another node's commands as text @long", async ({ page, database }) => {
   await open(page, view(database, "monitor"));
   await page.getByRole("button", { name: "Start" }).click();
   await expect(page.getByText("Live on 6 nodes")).toBeVisible();
@@ -117,7 +117,7 @@ test("sorts, filters and disconnects clients, and finds their hot key @long", as
   }
 });
 
-test("subscribes, publishes, and shows messages as text", async ({ page, database }) => {
+test("subscribes, publishes, and shows messages as text @long", async ({ page, database }) => {
   await open(page, view(database, "pubsub"));
   await page.getByLabel("Channel to subscribe to").fill("chat/#1");
   await page.keyboard.press("Enter");

@@ -24,7 +24,7 @@ async function fill(database: Database, count: number, nameOf: (index: number) =
   }
 }
 
-test("the tree is browsed by keyboard, and filtered by pattern, type and branch", async ({ page, database }) => {
+test("the tree is browsed by keyboard, and filtered by pattern, type and branch @long", async ({ page, database }) => {
   await setAll(database, "user:10", "user:2", "cart:1:a", "cart:1:b", "motd");
   await database.run("HSET", "user:1", "name", "Ada");
   await open(page, dataOf(database));
@@ -149,7 +149,7 @@ test("keys of all types are created, never over an existing one @long", async ({
   expect([await database.run("LLEN", "list"), await database.run("TTL", "list")]).toEqual([1, -1]);
 });
 
-test("deleting a branch takes the keys that are not loaded, and no others", async ({ page, database }) => {
+test("deleting a branch takes the keys that are not loaded, and no others @long", async ({ page, database }) => {
   await fill(database, 13_000, (i) => `a*:${i}`);
   await setAll(database, "ab:1", "a*");
   await open(page, dataOf(database));

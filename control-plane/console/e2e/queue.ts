@@ -9,7 +9,7 @@ import type { Page } from "@playwright/test";
 import { test as base, createDatabase, expect, open } from "./fixtures";
 
 /** The server's tests install the SDKs. */
-const sdk = createRequire(new URL("../../server/src/test/js/", import.meta.url));
+const sdk = createRequire(new URL("../../../integration-tests/src/test/js/", import.meta.url));
 
 type Handler = (request: Request) => Response | Promise<Response>;
 

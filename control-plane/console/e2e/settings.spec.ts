@@ -18,7 +18,7 @@ async function confirm(page: Page, name: string) {
   await expect(page.getByRole("dialog")).toBeHidden();
 }
 
-test("general settings send only what has changed, and compare before they write", async ({ page, database }) => {
+test("general settings send only what has changed, and compare before they write @long", async ({ page, database }) => {
   const path = `/redis/database/${database.id}`;
   await open(page, `/databases/${database.id}/settings`);
   await page.getByRole("combobox", { name: "Plan" }).selectOption("free");
@@ -89,7 +89,7 @@ test("an allow-list is validated, applies to the console, and can be lifted ther
   expect(await save(page)).toEqual({ requires_signature: true });
 });
 
-test("a user gets a working token, and is edited and deleted", async ({ page, database }) => {
+test("a user gets a working token, and is edited and deleted @long", async ({ page, database }) => {
   const run = async (token: string, ...command: string[]) => {
     const headers = { Authorization: `Bearer ${token}` };
     return (await fetch(database.record.rest_url, { method: "POST", headers, body: JSON.stringify(command) })).text();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { API_KEY, createDatabase, api, expect, open, OPERATOR_TOKEN, origin, screenshots, test } from "./fixtures";
 
-test("an API key signs in by keyboard, and sees no cluster", async ({ page }) => {
+test("an API key signs in by keyboard, and sees no cluster @long", async ({ page }) => {
   await page.goto(`${origin()}/console/#/cluster`);
   await expect(page.getByLabel("API key or token")).toBeFocused();
   await page.keyboard.type("wrong-key");
@@ -25,7 +25,7 @@ test("the demo's link signs in as an operator, and leaves no token in the addres
   await expect(page).toHaveURL(`${origin()}/console/#/databases`);
 });
 
-test("a database's token opens only that database, until it is rotated", async ({ page, database }) => {
+test("a database's token opens only that database, until it is rotated @long", async ({ page, database }) => {
   const other = await createDatabase();
   await open(page, "/", database.record.rest_token);
   await expect(page.getByRole("heading", { level: 1 })).toHaveText(database.name);

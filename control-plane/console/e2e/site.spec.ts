@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { createServer, request as forward } from "node:http";
 import type { AddressInfo } from "node:net";
 import { canKillNodes, demoNodes } from "./demo";
@@ -54,6 +55,20 @@ test("the console works below a proxy's sub-path", async ({ context }) => {
     proxy.closeAllConnections();
     proxy.close();
   }
+});
+
+test("the console links to the manual, which can be searched", async ({ page }) => {
+  test.skip(process.env.CI !== "true" && !existsSync("target/site/manual"), "run build/manual first");
+  await page.goto(`${origin()}/#token=${OPERATOR_TOKEN}`);
+  const link = page.getByRole("link", { name: "Manual" });
+
+  // In this tab, where the fixture reports requests to other hosts and violations of the CSP.
+  await page.goto(await link.evaluate((anchor: HTMLAnchorElement) => anchor.href));
+  await expect(page.getByRole("heading", { name: "The Meridian manual" })).toBeVisible();
+  await page.getByRole("textbox", { name: "Search" }).pressSequentially("lost region");
+  await page.locator(".md-search-result a[href*='runbooks.html']").first().click();
+
+  await expect(page.getByRole("heading", { name: "A lost region" })).toBeVisible();
 });
 
 test("the licence notices name the bundled libraries", async ({ request }) => {

@@ -21,7 +21,7 @@ test("usage shows the requests of real clients", async ({ page, database }) => {
   await screenshots(page, "usage");
 });
 
-test("a hidden tab sends nothing, and continues when it is shown", async ({ page, database }) => {
+test("a hidden tab sends nothing, and continues when it is shown @long", async ({ page, database }) => {
   await page.clock.install();
   await open(page, `/databases/${database.id}/usage`);
   await expect(page.getByRole("heading", { name: "Daily usage" })).toBeVisible();

@@ -34,7 +34,7 @@ test("strings are edited byte for byte, and a conflict keeps the draft", async (
   await cancel();
 });
 
-test("hashes, lists, sets and sorted sets are edited", async ({ page, database }) => {
+test("hashes, lists, sets and sorted sets are edited @long", async ({ page, database }) => {
   const { value, field, press, show, save, saveFails } = valuePane(page, database.id);
   await database.run("HSETEX", "hash", "EX", 5000, "FIELDS", 2, "name", "Ada", HTML, HTML);
   await database.run("RPUSH", "list", "same", "other", "same");
@@ -70,7 +70,7 @@ test("hashes, lists, sets and sorted sets are edited", async ({ page, database }
   expect(await database.run("ZRANGE", "zset", 0, -1, "WITHSCORES")).toEqual(["low", "-inf", "top", "inf"]);
 });
 
-test("JSON is edited by keyboard with exact numbers, and a stream gets an entry", async ({ page, database }) => {
+test("JSON is edited by keyboard with exact numbers, and a stream gets an entry @long", async ({ page, database }) => {
   const { value, field, press, show, save } = valuePane(page, database.id);
   const document = (id: string) => `{"a.\\"b\\"[0]":{"id":${id}},"html":${JSON.stringify(HTML)}}`;
   await database.run("JSON.SET", "json", "$", document("9223372036854775807"));

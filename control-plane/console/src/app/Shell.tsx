@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Compass, Database, Globe, LogOut } from "lucide-react";
+import { BookOpen, Compass, Database, Globe, LogOut } from "lucide-react";
 import { lazy, useEffect, useRef, type ReactNode } from "react";
 import { Link, Redirect, Route, Switch, useRoute } from "wouter";
 import { useCaller, type Caller } from "../api/caller";
@@ -63,6 +63,10 @@ export function Shell(): ReactNode {
               {caller.read_only && ", read-only"}
             </Badge>
           </span>
+          <a className="manual-link" href="manual/docs/index.html" target="_blank" rel="noreferrer" aria-label="Manual">
+            <BookOpen size={16} aria-hidden />
+            <span className="wide-only">Manual</span>
+          </a>
           <ThemeButton />
           <IconButton icon={LogOut} size="md" label="Sign out" onPress={() => signOut()} />
         </div>

@@ -67,7 +67,11 @@ export function SignIn({ endedBecause }: { endedBecause?: string }): ReactNode {
           <dd>The cluster and all databases</dd>
         </dl>
         <p className="muted small">
-          The demo prints its key when it starts. In a real cluster, ask its operator; see docs/console.md.
+          The demo prints its key when it starts. In a real cluster, ask its operator; see the{" "}
+          <a href="manual/docs/guides/console.html" target="_blank" rel="noreferrer">
+            manual
+          </a>
+          .
         </p>
       </Form>
     </main>

@@ -3,7 +3,7 @@ import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { databasePath, useDatabase } from "../api/database";
 import { api, ApiError } from "../api/http";
 
-// The results of the diagnostics routes; see docs/diagnostics.md. Keys and arguments are in base64.
+// The results of the diagnostics routes; see docs/guides/console.md. Keys and arguments are in base64.
 
 export interface SlowCommand {
   node: string;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The results of the queue's routes; see docs/queue.md. Times are Unix milliseconds.
+// The results of the queue's routes; see docs/guides/queue.md. Times are Unix milliseconds.
 
 export type HeaderLines = Record<string, string[] | string>;
 

@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The console's files at {@code /console/}. Only the names in the site's own list are served, so no request can reach
- * another resource. A file is read at its first request, and then stays in memory. Thread-safe.
+ * The console's files at {@code /console/}, and the manual below it. Only the names in the site's own list are served,
+ * so no request can reach another resource. A file is read at its first request, and then stays in memory. Thread-safe.
  */
 public final class ConsoleSite {
     /** What to do about a build without the console. */
@@ -37,6 +37,8 @@ public final class ConsoleSite {
     private static final String GZIP = ".gz";
     /** The names in this folder contain a hash of the content. */
     private static final String HASHED = "assets/";
+
+    private static final String MANUAL = "manual/";
 
     private static final String HTML = "text/html; charset=utf-8";
     private static final Map<String, String> TYPES = Map.ofEntries(
@@ -57,6 +59,10 @@ public final class ConsoleSite {
             "referrer-policy",
             "no-referrer");
 
+    /** The manual's generator writes inline scripts and styles. Its pages contain no text of users. */
+    private static final String MANUAL_POLICY = "default-src 'self' 'unsafe-inline'; img-src 'self' data:; "
+            + "frame-ancestors 'none'; base-uri 'none'; form-action 'self'; object-src 'none'";
+
     /** An element of Accept-Encoding that names gzip with a weight above zero. */
     private static final Pattern ACCEPTS_GZIP =
             Pattern.compile("(?i)gzip(\\s*;\\s*q=(1(\\.0{0,3})?|0\\.(?!0*$)[0-9]{1,3}))?");
@@ -70,6 +76,12 @@ public final class ConsoleSite {
 
     private static final Response NOT_FOUND =
             Response.text(HttpResponseStatus.NOT_FOUND, "not found\n").withHeaders(SECURITY_HEADERS);
+
+    private static final Response NO_MANUAL =
+            Response.text(HttpResponseStatus.NOT_FOUND, """
+                    This build does not include the manual. Read it in the folder docs of the source tree,
+                    or run build/manual there and start Meridian again.
+                    """).withHeaders(SECURITY_HEADERS);
 
     private static final Response NOT_BUILT = Response.of(
                     HttpResponseStatus.NOT_FOUND, HTML, """
@@ -120,7 +132,10 @@ public final class ConsoleSite {
 
     private CompletionStage<Response> serve(Request request) {
         String path = request.rawPathParameter("file");
-        String name = path.isEmpty() ? INDEX : path;
+        String name = path.isEmpty() || path.equals(MANUAL) ? path + INDEX : path;
+        if (name.startsWith(MANUAL) && !names.contains(MANUAL + INDEX)) {
+            return NO_MANUAL.now();
+        }
         if (!names.contains(name) || name.endsWith(GZIP)) {
             return (name.equals(INDEX) ? NOT_BUILT : NOT_FOUND).now();
         }
@@ -148,6 +163,9 @@ public final class ConsoleSite {
                 .withHeader("vary", "Accept-Encoding")
                 .withHeader(
                         "cache-control", name.startsWith(HASHED) ? "public, max-age=31536000, immutable" : "no-store");
+        if (name.startsWith(MANUAL)) {
+            response = response.withHeader("content-security-policy", MANUAL_POLICY);
+        }
         return stored.equals(name) ? response : response.withHeader("content-encoding", "gzip");
     }
 

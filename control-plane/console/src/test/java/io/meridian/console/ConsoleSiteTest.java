@@ -128,6 +128,22 @@ final class ConsoleSiteTest {
     }
 
     @Test
+    void theManualHasItsOwnPolicyOrSaysHowToGetIt() throws IOException {
+        assertThat(send("GET /console/manual/docs/index.html"))
+                .startsWith("HTTP/1.1 404 ")
+                .contains("build/manual");
+
+        Files.writeString(Files.createDirectory(site.resolve("manual")).resolve("index.html"), "the manual");
+        Files.writeString(site.resolve(".files"), "index.html\nmanual/index.html\n");
+
+        assertThat(send("GET /console/manual/"))
+                .containsOnlyOnce("content-security-policy")
+                .contains("'unsafe-inline'", "frame-ancestors 'none'")
+                .endsWith("\n\nthe manual");
+        assertThat(send("GET /console/")).doesNotContain("unsafe-inline");
+    }
+
+    @Test
     void buildWithoutTheSiteSaysHowToGetIt() throws IOException {
         Files.delete(site.resolve(".files"));
 

@@ -38,7 +38,6 @@ import io.meridian.router.acl.Credentials;
 import io.meridian.router.acl.SigningKeys;
 import io.meridian.router.audit.Audit;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,11 +72,13 @@ public final class ManagementApi {
         RecordStore store = node.records();
         ManagedDatabases databases = node.databases();
         Accounts accounts = new Accounts(config.accounts());
-        AuditTrail trail = new AuditTrail(store, config.limits().auditEntries(), InstantSource.system());
+        AuditTrail trail = new AuditTrail(
+                store, config.limits().auditEntries(), node.records().clock()::instant);
         this.directory = new Directory(store, accounts, config.limits());
         this.lookup = new DatabaseLookup(databases);
         Principals principals = new Principals(accounts, operators, directory.keys(), directory.teams());
-        this.dataAccess = new DataAccess(lookup, node.credentials());
+        this.dataAccess =
+                new DataAccess(lookup, node.credentials(), node.records().clock());
         TokenPrincipals tokens = new TokenPrincipals(node.credentials(), databases, node.states()::queueUserId);
         Logins logins = new Logins(principals, tokens, store, node.audit());
         this.dispatcher = new ApiDispatcher(logins, store, trail, node.audit());
@@ -103,7 +104,7 @@ public final class ManagementApi {
         endpoints.addAll(new CredentialEndpoints(lookup, databases, store).endpoints());
         endpoints.addAll(new OptionEndpoints(options, node.region()).endpoints());
         endpoints.addAll(new AccountEndpoints(accounts, trail).endpoints());
-        endpoints.addAll(new TeamEndpoints(directory, databases.records(), trail).endpoints());
+        endpoints.addAll(new TeamEndpoints(directory, databases.records(), trail, store.clock()).endpoints());
         endpoints.addAll(new ApiKeyEndpoints(directory).endpoints());
     }
 

@@ -6,6 +6,7 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.queue.ClockJumps;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,7 @@ public final class AlarmWatch {
      */
     private static final int REPORTS_PER_CORRECTION = 2;
 
+    private final NodeClock clock;
     private final Replica replica;
     private final Kind kind;
     private final TaskLoop loop;
@@ -51,7 +53,7 @@ public final class AlarmWatch {
     private volatile long earliestMillis;
 
     private volatile boolean looksAhead;
-    private volatile long leaderChangeNanos = System.nanoTime();
+    private volatile long leaderChangeNanos;
 
     /** Used only by {@link #poll}. */
     private long polls;
@@ -85,7 +87,9 @@ public final class AlarmWatch {
     /** @param nextMillis the earliest alarm that is not due yet */
     private record Scan(long nowMillis, List<Due> due, List<Integer> sleepers, long nextMillis) {}
 
-    AlarmWatch(Replica replica, Kind kind, TaskLoop loop, Listener listener) {
+    AlarmWatch(Replica replica, Kind kind, TaskLoop loop, Listener listener, NodeClock clock) {
+        this.clock = clock;
+        this.leaderChangeNanos = clock.nanos();
         this.replica = replica;
         this.kind = kind;
         this.loop = loop;
@@ -94,13 +98,13 @@ public final class AlarmWatch {
         Effects.Name alarms = kind.pseudoKey;
         this.unregister = replica.whenChanged(alarms.database(), alarms.number(), alarms.key(), this::refresh);
         replica.onLeaderChange(() -> {
-            leaderChangeNanos = System.nanoTime();
+            leaderChangeNanos = clock.nanos();
             refresh();
         });
     }
 
     public long millisSinceLeaderChange() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - leaderChangeNanos);
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - leaderChangeNanos);
     }
 
     /** Has the alarms read again. Any thread may call this. */

@@ -37,7 +37,7 @@ public final class AlarmWatches implements AutoCloseable {
         for (GroupView view : router.views()) {
             if (view instanceof Replica replica) {
                 gone.remove(replica);
-                watches.computeIfAbsent(replica, _ -> new AlarmWatch(replica, kind, loop, listener))
+                watches.computeIfAbsent(replica, _ -> new AlarmWatch(replica, kind, loop, listener, router.clock()))
                         .poll(nowMillis);
             }
         }

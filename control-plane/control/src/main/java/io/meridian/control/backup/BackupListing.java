@@ -10,6 +10,7 @@ import io.meridian.store.backup.Incarnations;
 import io.meridian.store.backup.Inventory;
 import io.meridian.store.backup.Target;
 import io.meridian.store.files.FileErrors;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,13 +27,15 @@ final class BackupListing implements Operation {
     /** A finished listing that has not been polled for this long is stale and is not returned to the next caller. */
     private static final long ABANDONED_NANOS = 10_000_000_000L;
 
+    private final NodeClock clock;
     private final Target target;
     private final String cluster;
     // At most one, so that a hung target ties up only one thread; guarded by the monitor.
     private @Nullable FutureTask<Outcome> pending;
     private long answeredNanos;
 
-    BackupListing(Target target, String cluster) {
+    BackupListing(Target target, String cluster, NodeClock clock) {
+        this.clock = clock;
         this.target = target;
         this.cluster = cluster;
     }
@@ -40,7 +43,7 @@ final class BackupListing implements Operation {
     @Override
     public synchronized Outcome execute(Request request) {
         FutureTask<Outcome> listing = pending;
-        if (listing == null || (listing.isDone() && System.nanoTime() - answeredNanos > ABANDONED_NANOS)) {
+        if (listing == null || (listing.isDone() && clock.nanos() - answeredNanos > ABANDONED_NANOS)) {
             listing = new FutureTask<>(this::read);
             Thread.ofPlatform().daemon().name("backup-list").start(listing);
         }
@@ -49,7 +52,7 @@ final class BackupListing implements Operation {
             return listing.get(1, TimeUnit.SECONDS);
         } catch (TimeoutException _) {
             pending = listing;
-            answeredNanos = System.nanoTime();
+            answeredNanos = clock.nanos();
             return Outcome.inProgress("reading " + target);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

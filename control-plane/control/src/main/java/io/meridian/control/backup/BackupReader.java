@@ -14,6 +14,7 @@ import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.identity.ClusterIdentity;
 import io.meridian.store.log.Folders;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import java.util.function.Function;
 
 /** Lists, checks and restores backups offline, from a node's configuration alone: the cluster may no longer exist. */
 public final class BackupReader implements AutoCloseable {
+    private final NodeClock clock;
     private final ControlConfig config;
     private final Target target;
     private final String cluster;
@@ -43,7 +45,9 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    private BackupReader(ControlConfig config, Target target, String cluster, ProgressListener progress) {
+    private BackupReader(
+            ControlConfig config, Target target, String cluster, ProgressListener progress, NodeClock clock) {
+        this.clock = clock;
         this.config = config;
         this.target = target;
         this.cluster = cluster;
@@ -60,18 +64,19 @@ public final class BackupReader implements AutoCloseable {
             Optional<BackupSettings> settings,
             Optional<String> cluster,
             ProgressListener progress,
-            Function<BackupReader, Outcome> work) {
+            Function<BackupReader, Outcome> work,
+            NodeClock clock) {
         if (settings.isEmpty()) {
             return Outcome.refused(Targets.NOT_CONFIGURED);
         }
         try (BackupReader reader = new BackupReader(
-                config, Targets.open(settings.get().location()), cluster.orElse(config.cluster()), progress)) {
+                config, Targets.open(settings.get().location()), cluster.orElse(config.cluster()), progress, clock)) {
             return work.apply(reader);
         }
     }
 
     public Outcome list() {
-        return new BackupListing(target, cluster).read();
+        return new BackupListing(target, cluster, clock).read();
     }
 
     /** Recovers each group as a restore would, and discards the result. */

@@ -19,6 +19,7 @@ import io.meridian.store.backup.GroupBackups;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.Origin;
 import io.meridian.store.backup.Target;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ public final class Backups implements AutoCloseable {
     /** How long a stopping node waits for the last entries to be archived. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
+    private final NodeClock clock;
     private final ControlConfig config;
     private final BackupPolicy policy;
     private final Target target;
@@ -59,7 +61,7 @@ public final class Backups implements AutoCloseable {
     private final MetricRegistry meters;
     // Keyed by replica, not by name: between two ticks a group may be dropped, with its metrics, and recreated.
     private final Map<Replica, GroupBackups> groups = new ConcurrentHashMap<>();
-    private final LeaderTasks archiving = new LeaderTasks();
+    private final LeaderTasks archiving;
     private final ExecutorService backupThread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("backup").factory());
     private final Thread watch =
@@ -72,6 +74,8 @@ public final class Backups implements AutoCloseable {
             Store store,
             Supplier<Topology> topology,
             MetricRegistry meters) {
+        this.clock = store.clock();
+        this.archiving = new LeaderTasks(clock);
         this.config = config;
         this.policy = settings.policy();
         this.target = Targets.open(settings.location());
@@ -100,7 +104,8 @@ public final class Backups implements AutoCloseable {
                 "backup",
                 Operation.Role.OPERATE,
                 groups.forAllGroups("backup", new BackupOperation(store, backups::of, backups.backupThread)));
-        operations.add("backups", Operation.Role.READ, new BackupListing(backups.target, config.cluster()));
+        operations.add(
+                "backups", Operation.Role.READ, new BackupListing(backups.target, config.cluster(), store.clock()));
         doctor.check("backups", backups::findings);
         StorageMarkers marks = new StorageMarkers(
                 backups.target, config.cluster(), config.node().name());
@@ -113,7 +118,7 @@ public final class Backups implements AutoCloseable {
     private List<Finding> findings() {
         List<Finding> found = new ArrayList<>();
         groups.forEach((replica, backups) -> {
-            for (String error : backups.errors(System.nanoTime())) {
+            for (String error : backups.errors(clock.nanos())) {
                 found.add(StorageMarkers.failure(error).inGroup(replica.group()));
             }
         });
@@ -177,7 +182,7 @@ public final class Backups implements AutoCloseable {
             } catch (RuntimeException | OutOfMemoryError failed) { // OutOfMemoryError: no thread could be created
                 LOG.error("archiving could not start and will be retried", failed);
             }
-            LockSupport.parkNanos(TICK_NANOS);
+            clock.park(TICK_NANOS);
         }
     }
 
@@ -207,8 +212,8 @@ public final class Backups implements AutoCloseable {
         GroupBackups.LeaderWork leaderWork =
                 backups.lead(replica.source(), backupThread, index -> hasReceivedTopicsSince(replica, index));
         while (tenure.isHeld()) {
-            leaderWork.tick(System.nanoTime());
-            LockSupport.parkNanos(TICK_NANOS);
+            leaderWork.tick(clock.nanos());
+            clock.park(TICK_NANOS);
         }
         leaderWork.end();
     }
@@ -217,11 +222,11 @@ public final class Backups implements AutoCloseable {
     @Override
     public void close() {
         isClosing = true;
-        long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+        long deadline = clock.nanos() + DRAIN_TIMEOUT.toNanos();
         try {
             LockSupport.unpark(watch);
             watch.join();
-            if (!archiving.stopGracefully(Duration.ofNanos(deadline - System.nanoTime()))) {
+            if (!archiving.stopGracefully(Duration.ofNanos(deadline - clock.nanos()))) {
                 LOG.warn("timed out archiving the last entries to {}; the next leader will archive them", target);
             }
         } catch (InterruptedException _) {

@@ -27,6 +27,10 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 /** Stores backups in an S3 or S3-compatible bucket. Uses only universal features: whole objects and Content-MD5. */
 final class S3Target implements Target {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    /**
+     * Limit (backups): S3 request | {SOCKET_TIMEOUT} without a response; {REQUEST_TIMEOUT} with retries | It fails, and
+     * is retried after a pause
+     */
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
     /** Per request, retries included: the largest file, about 72 MiB, takes this long at 2 Mbit/s. */

@@ -20,7 +20,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * storage at least one sees the other's. A marker is never reused, because a copy of the storage would contain it too.
  */
 final class StorageMarkers implements Check {
-    /** How many of a node's markers are kept, for slower nodes that have yet to list them during concurrent checks. */
+    /**
+     * Limit (backups): Probe files of a node in the target, for {@code admin doctor} | {KEPT} empty files; those of a
+     * removed node remain | The oldest are deleted
+     *
+     * <p>They are kept for slower nodes that have yet to list them during concurrent checks.
+     */
     static final int KEPT = 16;
 
     private final Target target;

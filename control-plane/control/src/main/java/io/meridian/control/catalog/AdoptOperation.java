@@ -11,7 +11,7 @@ import io.meridian.proto.DatabaseRecord;
 import java.util.function.UnaryOperator;
 
 /**
- * The admin operation that adopts a configured database; see docs/databases.md.
+ * The admin operation that adopts a configured database; see docs/guides/databases.md.
  *
  * @param owners yields the exact name of an owner; throws {@link ControlException} if there is no such owner
  */

@@ -62,7 +62,7 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
     /** Call about once a second, and after each topology change. */
     public void tick() {
         local.tick();
-        if (hasDeferred && System.nanoTime() - deferredNanos >= DEFERRAL_NANOS) {
+        if (hasDeferred && store.clock().nanos() - deferredNanos >= DEFERRAL_NANOS) {
             publishDeferred();
         }
     }
@@ -87,7 +87,7 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
         timeline = store.timeline();
         if (isNewTimeline) {
             local.rescan();
-            deferredNanos = System.nanoTime();
+            deferredNanos = store.clock().nanos();
         }
         for (int id : ids) {
             if (isNewTimeline && !isProgress(id)) {

@@ -30,7 +30,12 @@ final class CreateRequests {
     /** 4,096 buckets, so that concurrent deletions rarely conflict. When all are full they take 3 MiB. */
     private static final int BUCKET_CHARS = 3;
 
+    /**
+     * Limit (catalog): Idempotency keys of deleted databases | {BUCKET_LINES_MAX} for each prefix of {BUCKET_CHARS} hex
+     * digits of their digests, for {KEPT_MILLIS} | The oldest with that prefix is forgotten
+     */
     private static final int BUCKET_LINES_MAX = 16;
+
     private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private CreateRequests() {}

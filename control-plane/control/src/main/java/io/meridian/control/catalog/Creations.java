@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates databases in three steps: a record that no client can use yet, the opening in its group, and the activation
  * of the record. Thread-safe; its methods block, and throw {@link ControlException}.
+ *
+ * <p>Limit (management): Managed databases | {management.databases-max} per cluster, and
+ * {management.per-owner.databases} per owner, of which {management.per-owner.dedicated} may be dedicated | A creation
+ * is refused
  */
 final class Creations {
     private static final int REQUEST_ID_CHARS_MAX = 128;
@@ -133,7 +137,7 @@ final class Creations {
             }
             return earlier.map(record -> new ManagedDatabases.Issued(record, tokens.recover(record)));
         }
-        if (CreateRequests.isDeleted(batch, draft.getRequestId(), System.currentTimeMillis())) {
+        if (CreateRequests.isDeleted(batch, draft.getRequestId(), groups.clock().wallMillis())) {
             throw Kind.CONFLICT.error("this request has already created a database, which has since been deleted");
         }
         if (DatabaseRecords.holderOfLabel(batch, draft).isPresent()) {
@@ -174,7 +178,7 @@ final class Creations {
             record.setId(nextId()).setName(RecordRules.nameOf(draft.getLabel(), record.getId()));
         } while (catalog.find(record.getName()).isPresent());
         record.setFirstGroup(group)
-                .setCreatedMillis(System.currentTimeMillis())
+                .setCreatedMillis(groups.clock().wallMillis())
                 .addUsers(UserRecord.newBuilder().setName(User.DEFAULT))
                 .addUsers(UserRecord.newBuilder().setName(User.READER).setReadOnly(true))
                 .addUsers(UserRecord.newBuilder().setName(User.QUEUE_READER).setReadOnly(true));
@@ -185,7 +189,7 @@ final class Creations {
                 throw Kind.UNAVAILABLE.error("the cluster is recovering its databases, and nothing was created");
             }
             alsoDo.accept(fresh.record(), batch);
-            DatabaseRecords.write(batch, fresh.record());
+            DatabaseRecords.write(batch, fresh.record(), groups.clock());
             return fresh;
         }));
     }
@@ -253,7 +257,7 @@ final class Creations {
             if (now.isEmpty() ? records.isGone(id) : now.get().getState() != State.CREATING) {
                 return now.filter(record -> record.getState() == State.ACTIVE);
             }
-            DatabaseRecords.write(batch, active);
+            DatabaseRecords.write(batch, active, groups.clock());
             return Optional.of(active);
         });
     }

@@ -14,6 +14,7 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.State;
+import io.meridian.time.NodeClock;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
@@ -237,7 +238,7 @@ public final class DatabaseRecords {
     }
 
     /** Writes a record and claims its label, or releases it if the database is being deleted. */
-    static void write(RecordBatch batch, DatabaseRecord record) {
+    static void write(RecordBatch batch, DatabaseRecord record, NodeClock clock) {
         int id = record.getId();
         DatabaseRecord before = read(batch, id).orElse(null);
         boolean isDeleting = record.getState() == State.DELETING;
@@ -254,7 +255,7 @@ public final class DatabaseRecords {
                 throw labelTaken(record);
             }
         }
-        CreateRequests.follow(batch, before, record, System.currentTimeMillis());
+        CreateRequests.follow(batch, before, record, clock.wallMillis());
         batch.put(RECORD + id, record.toByteString());
     }
 
@@ -263,7 +264,7 @@ public final class DatabaseRecords {
     }
 
     /** Starts a database's deletion, which is irreversible. */
-    static DatabaseRecord writeDeleting(RecordBatch batch, DatabaseRecord record) {
+    static DatabaseRecord writeDeleting(RecordBatch batch, DatabaseRecord record, NodeClock clock) {
         if (record.getState() == State.DELETING) {
             return record;
         }
@@ -271,7 +272,7 @@ public final class DatabaseRecords {
                 .setState(State.DELETING)
                 .setRevision(record.getRevision() + 1)
                 .build();
-        write(batch, deleting);
+        write(batch, deleting, clock);
         batch.markAsRelease();
         return deleting;
     }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -69,6 +70,14 @@ public final class GroupRecords {
             statuses.forEach((group, status) -> Optional.ofNullable(status.copy())
                     .ifPresent(copy -> copies.put(group, RecordRules.recordOf(copy))));
             return copies;
+        }
+
+        /** Whether a group's copy is the one that the database started with, and not one that a move has brought. */
+        boolean isFirstGroup(String group) {
+            KeyOwnership ownership = Objects.requireNonNull(statuses.get(group)).ownership();
+            return ownership == null
+                    || (ownership.layout().generation() == 0
+                            && ownership.layout().has(group));
         }
 
         /** Why some groups did not answer. */

@@ -19,6 +19,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.Relocation;
 import io.meridian.proto.DatabaseRecord.State;
 import io.meridian.proto.PlacementRecord;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, changes, deletes and adopts databases while the cluster runs (ADR 0076, docs/databases.md).
+ * Creates, changes, deletes and adopts databases while the cluster runs (ADR 0076, docs/guides/databases.md).
  *
  * <p>It works on any node, and a change that has returned is visible through every node that reaches the metadata
  * group's leader. It checks nobody's rights. Thread-safe; its methods block, and throw {@link ControlException}.
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class ManagedDatabases {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedDatabases.class);
 
+    private final NodeClock clock;
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
@@ -77,13 +79,14 @@ public final class ManagedDatabases {
     /** @param records must follow the store's copy */
     public ManagedDatabases(
             Settings settings, GroupCalls groups, RecordStore store, DatabaseRecords records, Catalog catalog) {
+        this.clock = groups.clock();
         this.groups = groups;
         this.store = store;
         this.records = records;
         this.copies = new GroupRecords(groups);
         this.repairs = new Repairs(groups, store, records, copies);
         store.lost().onRecovery(DatabaseRecords.RECORD, (_, lost) -> repairs.recoverLost(DatabaseRecords.decode(lost)));
-        this.tokens = new TokenIssuer(settings.tokenKey());
+        this.tokens = new TokenIssuer(settings.tokenKey(), clock);
         this.creations = new Creations(groups, store, records, repairs, tokens, catalog, settings.databasesMax());
         this.configured =
                 new ConfiguredRecords(groups.topology().cluster(), catalog.configured(), settings.nodePolicy());
@@ -325,9 +328,9 @@ public final class ManagedDatabases {
                 .orElseThrow(() -> missing(uuid));
     }
 
-    private static DatabaseRecord writeNext(RecordBatch batch, DatabaseRecord.Builder record) {
+    private DatabaseRecord writeNext(RecordBatch batch, DatabaseRecord.Builder record) {
         DatabaseRecord next = record.setRevision(record.getRevision() + 1).build();
-        DatabaseRecords.write(batch, next);
+        DatabaseRecords.write(batch, next, clock);
         return next;
     }
 
@@ -393,7 +396,7 @@ public final class ManagedDatabases {
                 requireNotMoving(record);
                 alsoDo.accept(record, batch);
             }
-            return DatabaseRecords.writeDeleting(batch, record);
+            return DatabaseRecords.writeDeleting(batch, record, clock);
         });
         DatabaseRecord deleting = revoked.result();
         List<String> serving = copies.servingGroups(deleting);
@@ -451,7 +454,7 @@ public final class ManagedDatabases {
         DatabaseRecord record = describe(database).toBuilder()
                 .setOwner(owner)
                 .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
-                .setCreatedMillis(System.currentTimeMillis())
+                .setCreatedMillis(clock.wallMillis())
                 .build();
         RecordRules.check(record);
         List<String> serving = copies.servingGroups(record);
@@ -479,7 +482,7 @@ public final class ManagedDatabases {
                     "database " + record.getName() + " has been deleted: remove it from the configuration");
         }
         if (earlier.isEmpty()) {
-            DatabaseRecords.write(batch, record);
+            DatabaseRecords.write(batch, record, clock);
         } else if (!earlier.get().getOwner().equals(record.getOwner())) {
             throw Kind.CONFLICT.error("database " + record.getName() + " is already managed, and belongs to "
                     + earlier.get().getOwner()

@@ -2,9 +2,11 @@
 package io.meridian.control.catalog;
 
 import com.google.protobuf.ByteString;
+import io.meridian.control.common.Attempts;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.control.common.LeaderTasks;
+import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.doctor.Finding;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
@@ -18,9 +20,9 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.State;
-import io.meridian.rpc.Backoff;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -51,23 +53,22 @@ public final class Reconciler implements AutoCloseable {
     /** How long the node that changed a record has to finish its own work. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(500), Duration.ofSeconds(8));
-
-    /** The doctor reports a database after this many failed attempts. */
-    private static final int REPORTED_FAILURES = 4;
+    private static final RetryPolicy RETRIES = RetryPolicy.exponential(Duration.ofMillis(500), Duration.ofSeconds(8))
+            .reportedAfter(4);
 
     /** Checking more changes than this one by one takes more round trips than comparing the groups. */
     private static final int SINGLE_CHECKS_MAX = 32;
 
     private static final int FINDINGS_MAX = 10;
 
+    private final NodeClock clock;
     private final Store replicas;
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
     private final GroupRecords copies;
     private final Repairs repairs;
-    private final LeaderTasks tasks = new LeaderTasks();
+    private final LeaderTasks tasks;
 
     // By database id; at most one for each database. Empty unless this node leads.
     private final Map<Integer, PendingCheck> pending = new ConcurrentHashMap<>();
@@ -83,13 +84,15 @@ public final class Reconciler implements AutoCloseable {
      * A database whose record and copies may disagree.
      *
      * @param holders see {@link Repairs#settle}
-     * @param problem why the last attempt failed; empty if the doctor need not know
+     * @param attempts its error is empty if the doctor need not know
      */
-    private record PendingCheck(Set<String> holders, long dueNanos, int failures, String problem) {}
+    private record PendingCheck(Set<String> holders, Attempts attempts) {}
 
     private record Comparison(long topologyVersion, Timeline ofRecords, Timeline ofGroup) {}
 
     public Reconciler(Store replicas, GroupCalls groups, RecordStore store, ManagedDatabases databases) {
+        this.clock = replicas.clock();
+        this.tasks = new LeaderTasks(clock);
         this.replicas = replicas;
         this.groups = groups;
         this.store = store;
@@ -98,7 +101,7 @@ public final class Reconciler implements AutoCloseable {
         this.repairs = databases.repairs();
         records.onChange(ids -> {
             if (isLeading) {
-                ids.forEach(id -> changed.put(id, System.nanoTime() + GRACE_NANOS));
+                ids.forEach(id -> changed.put(id, clock.nanos() + GRACE_NANOS));
             }
         });
     }
@@ -109,18 +112,17 @@ public final class Reconciler implements AutoCloseable {
     }
 
     private void schedule(int id, Set<String> holders, long delayNanos) {
-        long dueNanos = System.nanoTime() + delayNanos;
-        pending.merge(id, new PendingCheck(holders, dueNanos, 0, ""), (old, _) -> {
+        pending.merge(id, new PendingCheck(holders, new Attempts(RETRIES, clock, delayNanos)), (old, _) -> {
             Set<String> all = new TreeSet<>(holders);
             all.addAll(old.holders());
             // Never postponed, because comparisons may follow each other closely.
-            return new PendingCheck(
-                    all, old.dueNanos() - dueNanos < 0 ? old.dueNanos() : dueNanos, old.failures(), old.problem());
+            old.attempts().expedite(delayNanos);
+            return new PendingCheck(all, old.attempts());
         });
     }
 
-    private static boolean isDue(long nanos) {
-        return System.nanoTime() - nanos >= 0;
+    private boolean isDue(long nanos) {
+        return clock.nanos() - nanos >= 0;
     }
 
     /** Starts pending work, if this node leads. Call about once a second; does not block. */
@@ -134,8 +136,8 @@ public final class Reconciler implements AutoCloseable {
             compared.clear();
         } else if (isMarkerDue
                 || !uncompared().isEmpty()
-                || changed.values().stream().anyMatch(Reconciler::isDue)
-                || pending.values().stream().anyMatch(check -> isDue(check.dueNanos()))) {
+                || changed.values().stream().anyMatch(this::isDue)
+                || pending.values().stream().anyMatch(check -> check.attempts().isDue())) {
             tasks.runWhileLeader("catalog", own, this::run);
         }
     }
@@ -247,7 +249,7 @@ public final class Reconciler implements AutoCloseable {
 
     private void settleDue(LeaderTasks.Tenure tenure, Map<String, ControlException> down) {
         new TreeMap<>(pending).forEach((id, check) -> {
-            if (isDue(check.dueNanos()) && tenure.isHeld()) {
+            if (check.attempts().isDue() && tenure.isHeld()) {
                 settle(id, check, down);
             }
         });
@@ -259,14 +261,14 @@ public final class Reconciler implements AutoCloseable {
             pending.remove(id);
         } catch (RuntimeException failed) {
             String problem = failed instanceof ControlException known ? known.getMessage() : failed.toString();
-            if (!(failed instanceof ControlException) && !problem.equals(check.problem())) {
+            if (!(failed instanceof ControlException)
+                    && !problem.equals(check.attempts().error())) {
                 LOG.error("database {} cannot be reconciled, and will be tried again", id, failed);
             }
             if (check.holders().isEmpty() && isOnlyUnconfirmed(id, down.keySet())) {
                 problem = "";
             }
-            long dueNanos = System.nanoTime() + BACKOFF.delayNanos(check.failures(), 0);
-            pending.replace(id, check, new PendingCheck(check.holders(), dueNanos, check.failures() + 1, problem));
+            check.attempts().fail(problem);
         }
     }
 
@@ -316,8 +318,8 @@ public final class Reconciler implements AutoCloseable {
     /** Some of the databases whose creation, change or deletion keeps failing, for the doctor. */
     public List<Finding> findings() {
         return pending.entrySet().stream()
-                .filter(entry -> entry.getValue().failures() >= REPORTED_FAILURES
-                        && !entry.getValue().problem().isEmpty())
+                .filter(entry -> entry.getValue().attempts().keepsFailing()
+                        && !entry.getValue().attempts().error().isEmpty())
                 .limit(FINDINGS_MAX)
                 .map(entry -> new Finding(
                         Finding.Severity.WARNING,
@@ -327,7 +329,7 @@ public final class Reconciler implements AutoCloseable {
                                         .map(DatabaseRecord::getName)
                                         .orElse("with id " + entry.getKey())
                                 + " is not confirmed by its groups: "
-                                + entry.getValue().problem(),
+                                + entry.getValue().attempts().error(),
                         "The cluster keeps trying, and finishes once that problem is fixed."))
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.RegionId;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.State;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,6 +38,7 @@ final class Repairs {
 
     private static final long CLOCK_MARGIN_MILLIS = TimeUnit.HOURS.toMillis(1);
 
+    private final NodeClock clock;
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
@@ -58,6 +60,7 @@ final class Repairs {
     }
 
     Repairs(GroupCalls groups, RecordStore store, DatabaseRecords records, GroupRecords copies) {
+        this.clock = groups.clock();
         this.groups = groups;
         this.store = store;
         this.records = records;
@@ -132,7 +135,7 @@ final class Repairs {
         return store.compute(batch -> {
             Optional<DatabaseRecord> now = DatabaseRecords.read(batch, id);
             now.filter(record -> record.getState() == State.CREATING)
-                    .ifPresent(record -> DatabaseRecords.writeDeleting(batch, record));
+                    .ifPresent(record -> DatabaseRecords.writeDeleting(batch, record, clock));
             return now.filter(Repairs::isActive);
         });
     }
@@ -212,7 +215,7 @@ final class Repairs {
                     && !records.isGone(id)
                     && !isDuplicate(batch, Map.of(main, lost))) {
                 LOG.info("database {}: its record was recovered from this node's earlier copy", lost.getName());
-                DatabaseRecords.write(batch, withFreeLabel(batch, lost));
+                DatabaseRecords.write(batch, withFreeLabel(batch, lost), clock);
             }
         });
     }
@@ -228,7 +231,7 @@ final class Repairs {
             return false;
         }
         // An equal label does not show that the first response was lost, so the database may have lost writes.
-        return CreateRequests.isRepeated(batch, lost, System.currentTimeMillis())
+        return CreateRequests.isRepeated(batch, lost, clock.wallMillis())
                 || (CreateRequests.isRecreated(batch, lost) && !isFailedOverSince(group, lost.getCreatedMillis()));
     }
 
@@ -243,11 +246,11 @@ final class Repairs {
                 .isPresent();
     }
 
-    private static Repair learnDrop(RecordBatch batch, int id, @Nullable DatabaseRecord record) {
+    private Repair learnDrop(RecordBatch batch, int id, @Nullable DatabaseRecord record) {
         if (record == null) {
             DatabaseRecords.writeGone(batch, id);
         } else {
-            var _ = DatabaseRecords.writeDeleting(batch, record);
+            var _ = DatabaseRecords.writeDeleting(batch, record, clock);
         }
         return Repair.DELETED;
     }
@@ -268,15 +271,16 @@ final class Repairs {
         if (merged.equals(record)) {
             return Repair.NONE;
         }
-        DatabaseRecords.write(batch, withFreeLabel(batch, merged));
+        DatabaseRecords.write(batch, withFreeLabel(batch, merged), clock);
         return record == null ? Repair.REBUILT : Repair.UPDATED;
     }
 
-    /** Follows a group that was restored under another region's name. */
+    /** Follows a first group that was restored under another region's name. */
     private DatabaseRecord withExistingGroup(DatabaseRecord record, GroupRecords.Responses responses) {
         Set<String> holders = responses.copies().keySet();
         if (groups.exists(record.getFirstGroup())
                 || holders.size() != 1
+                || !responses.isFirstGroup(holders.iterator().next())
                 || groups.layoutOf(Database.of(record)).generation() > 0) {
             return record;
         }

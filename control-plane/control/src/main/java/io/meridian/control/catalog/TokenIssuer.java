@@ -11,6 +11,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecordOrBuilder;
 import io.meridian.proto.UserRecord;
 import io.meridian.router.acl.Hmac;
+import io.meridian.time.NodeClock;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -23,18 +24,20 @@ import java.util.Optional;
  * can show them again; without one they are random. Records hold only their digests and SCRAM keys. Thread-safe.
  */
 final class TokenIssuer {
+    private final NodeClock clock;
     private final Optional<AccessToken> key;
     private final SecureRandom random = new SecureRandom();
 
     /** @param key the digest of the configured key, which serves as the HMAC key */
-    TokenIssuer(Optional<AccessToken> key) {
+    TokenIssuer(Optional<AccessToken> key, NodeClock clock) {
+        this.clock = clock;
         this.key = key;
     }
 
     /** Gives all of a record's users new tokens, and returns them. */
     DatabaseTokens issue(DatabaseRecord.Builder record) {
         // A plain counter would repeat a generation, and so its tokens, after a failover has lost a rotation.
-        record.setTokenGeneration(Math.max(record.getTokenGeneration() + 1, System.currentTimeMillis()));
+        record.setTokenGeneration(Math.max(record.getTokenGeneration() + 1, clock.wallMillis()));
         Map<String, String> tokens = new HashMap<>();
         // A database's name alone logs in with any of these tokens, so they share a salt. A rotation keeps it, because
         // a node that lags names the salt before it learns of the new tokens.

@@ -19,6 +19,7 @@ import io.meridian.router.route.FailoverSafety;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.router.route.InternalReader;
+import io.meridian.time.NodeClock;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,7 @@ public final class GroupCalls {
     /** Each idle proposer keeps a reply in the groups that it has written to, so they are reused. */
     private static final int IDLE_PROPOSERS_MAX = 64;
 
+    private final NodeClock clock;
     private final Router router;
     private final InternalReader reader;
     private final Deque<InternalProposer> idle = new ConcurrentLinkedDeque<>();
@@ -52,8 +54,14 @@ public final class GroupCalls {
     private volatile @Nullable GroupId metadataId;
 
     public GroupCalls(Router router) {
+        this.clock = router.clock();
         this.router = router;
         this.reader = router.newProposer().newReader();
+    }
+
+    /** The node's clock. */
+    public NodeClock clock() {
+        return clock;
     }
 
     public Topology topology() {
@@ -113,17 +121,17 @@ public final class GroupCalls {
 
     /** The time, by {@link System#nanoTime}, at which a request that starts now times out. */
     public long deadlineNanos() {
-        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
+        return clock.nanos() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
     }
 
     /** Throws unless a group has the feature level for managed databases, or reaches it in a moment. */
     public void requireLevel(String group) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEVEL_MILLIS);
+        long deadlineNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(LEVEL_MILLIS);
         while (!hasLevel(group)) {
-            if (System.nanoTime() - deadlineNanos >= 0) {
+            if (clock.nanos() - deadlineNanos >= 0) {
                 throw belowLevel(group);
             }
-            pause(RETRY_MILLIS);
+            pause(RETRY_MILLIS, clock);
         }
     }
 
@@ -168,15 +176,15 @@ public final class GroupCalls {
 
     /** Runs a query on a group's latest committed state, trying for a few seconds. The reply may be an error. */
     public InternalProposer.Result read(String group, int database, Args line) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_MILLIS);
+        long deadlineNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(READ_MILLIS);
         while (true) {
             try {
                 return readOnce(group, database, line, true);
             } catch (ControlException failed) {
-                if (System.nanoTime() - deadlineNanos >= 0) {
+                if (clock.nanos() - deadlineNanos >= 0) {
                     throw failed;
                 }
-                pause(RETRY_MILLIS);
+                pause(RETRY_MILLIS, clock);
             }
         }
     }
@@ -219,14 +227,14 @@ public final class GroupCalls {
     }
 
     /** Sleeps before a retry of something that has had no effect. */
-    public static void pause(long millis) {
-        pause(millis, Kind.UNAVAILABLE);
+    public static void pause(long millis, NodeClock clock) {
+        pause(millis, Kind.UNAVAILABLE, clock);
     }
 
     /** Sleeps, and throws an error of this kind if the node stops meanwhile. */
-    public static void pause(long millis, Kind ifInterrupted) {
+    public static void pause(long millis, Kind ifInterrupted, NodeClock clock) {
         try {
-            Thread.sleep(millis);
+            clock.sleep(millis);
         } catch (InterruptedException _) {
             throw ControlException.interrupted(ifInterrupted);
         }

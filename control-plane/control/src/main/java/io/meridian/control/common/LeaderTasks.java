@@ -2,6 +2,7 @@
 package io.meridian.control.common;
 
 import io.meridian.store.Replica;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,16 +18,23 @@ import org.slf4j.LoggerFactory;
  * <p>The owner calls {@link #runWhileLeader} on every tick of its timer. A task therefore starts within a tick of an
  * election, and starts again after it returns or fails. There is no thread while there is nothing to do.
  *
+ * <p>The owner of work that may keep failing counts its {@link Attempts} under a {@link RetryPolicy}.
+ *
  * <p>Losing leadership does not interrupt a task, which may have to finish a step: the task polls its {@link Tenure}.
  * A deposed leader's task can overlap with the new leader's, so its effects must be fenced or idempotent.
  */
 public final class LeaderTasks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTasks.class);
 
+    private final NodeClock clock;
     /** By task name; guarded by the monitor. */
     private final Map<String, Thread> threads = new HashMap<>();
 
     private volatile boolean isStopped;
+
+    public LeaderTasks(NodeClock clock) {
+        this.clock = clock;
+    }
 
     /** Work that only a group's leader does. */
     @FunctionalInterface
@@ -64,8 +72,8 @@ public final class LeaderTasks implements AutoCloseable {
             task.run(tenure);
         } catch (InterruptedException _) {
             LOG.debug("leader task '{}' was interrupted: the node is stopping", name);
-        } catch (RuntimeException | Error failed) {
-            LOG.error("leader task '{}' failed and will be retried", name, failed);
+        } catch (RuntimeException | Error thrown) {
+            LOG.error("leader task '{}' failed and will be retried", name, thrown);
         } finally {
             forget(name);
         }
@@ -82,12 +90,12 @@ public final class LeaderTasks implements AutoCloseable {
 
     /** Revokes all tenures and unparks the tasks without interrupting them; returns whether they finished in time. */
     public boolean stopGracefully(Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = clock.nanos() + timeout.toNanos();
         List<Thread> stopping = revoke();
         stopping.forEach(LockSupport::unpark);
         boolean haveFinished = true;
         for (Thread thread : stopping) {
-            haveFinished &= thread.join(Duration.ofNanos(deadline - System.nanoTime()));
+            haveFinished &= thread.join(Duration.ofNanos(deadline - clock.nanos()));
         }
         return haveFinished;
     }

@@ -4,7 +4,6 @@ package io.meridian.control.controller;
 import io.meridian.engine.Quorums;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
-import io.meridian.metadata.Region;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.ExchangeAnswer;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,15 +46,17 @@ final class Acknowledgements {
 
     /** The regions in which fewer than half of the nodes have a version. Any majority of another one includes it. */
     Set<String> regionsWithout(long version, Topology now) {
+        return regionsWithout(node -> has(node, version), now);
+    }
+
+    static Set<String> regionsWithout(Predicate<NodeId> hasVersion, Topology now) {
         return now.regions().stream()
-                .filter(region -> countHaving(version, region)
+                .filter(region -> region.nodes().stream()
+                                .filter(node -> hasVersion.test(node.id()))
+                                .count()
                         < Quorums.half(region.nodes().size()))
                 .map(region -> region.id().name())
                 .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private long countHaving(long version, Region region) {
-        return region.nodes().stream().filter(node -> has(node.id(), version)).count();
     }
 
     boolean isAnyReturning(Topology now) {

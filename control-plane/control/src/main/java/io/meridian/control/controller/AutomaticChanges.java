@@ -16,6 +16,7 @@ import io.meridian.router.Router;
 import io.meridian.router.route.Layouts;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -40,16 +41,19 @@ public final class AutomaticChanges {
      */
     public void move(Database database, String uuid, Group source, GroupId target) throws RefusedException {
         ChangeKey key = ChangeKind.MOVE_DATABASE.of(database.name(), target);
-        start(key, (edit, reports) -> {
+        start(key, database, (edit, reports) -> {
             Topology now = reports.topology();
             Layout from = layouts.newestRouted(database, now);
-            reports.requireNoRestoredGroupWith(database.id());
             requireUnchanged(source, from, reports);
+            Set<String> down = reports.regionsWithout(0);
+            if (!down.isEmpty()) {
+                throw new RefusedException("these regions do not respond: " + down + ". Start or remove their nodes");
+            }
             Group group = now.findGroup(target)
                     .filter(found -> found.admits(uuid) && !found.isStarting())
                     .orElseThrow(() -> new RefusedException("group " + target + " is being removed"));
-            if (now.move().isPresent() || reports.leaderOf(group).isEmpty()) {
-                throw new RefusedException("another move is in progress, or group " + target + " has no leader");
+            if (reports.leaderOf(group).isEmpty()) {
+                throw new RefusedException("group " + target + " has no leader");
             }
             edit.move(MoveOperations.recordOf(
                             database, from, from.moved(Bytes.EMPTY, target.toString()), Bytes.EMPTY, key)
@@ -61,8 +65,7 @@ public final class AutomaticChanges {
 
     /** Starts changing the home and the regions of a database's dedicated group. No key is moved. */
     public void place(Database database, Group group, GroupSpec spec) throws RefusedException {
-        start(ChangeKind.PLACE_GROUP.of(database.name(), spec.home(), spec.regions()), (edit, reports) -> {
-            reports.requireNoRestoredGroupWith(database.id());
+        start(ChangeKind.PLACE_GROUP.of(database.name(), spec.home(), spec.regions()), database, (edit, reports) -> {
             requireUnchanged(group, layouts.newestRouted(database, reports.topology()), reports);
             if (!group.home().equals(spec.home())) {
                 edit.moveHome(group.id(), spec.home(), reports::mayVote);
@@ -83,10 +86,11 @@ public final class AutomaticChanges {
         }
     }
 
-    private void start(ChangeKey key, TopologyChanges.Edit edit) throws RefusedException {
+    private void start(ChangeKey key, Database database, TopologyChanges.Edit edit) throws RefusedException {
         String run = TopologyChanges.AUTOMATIC_RUN + loader.topology().version();
         TopologyChanges.ChangeRequest request = new TopologyChanges.ChangeRequest(key, run, false, false);
-        Outcome outcome = new TopologyChanges(loader).make(request, edit);
+        Outcome outcome =
+                new TopologyChanges(loader).make(request, AffectedKeys.finder(database, Bytes.EMPTY, router), edit);
         if (!request.isLastOf(loader.topology())) {
             throw new RefusedException(
                     outcome.state() == Outcome.State.REFUSED ? outcome.message() : "another change came first");

@@ -9,6 +9,7 @@ import io.meridian.proto.EnterAnswer;
 import io.meridian.proto.EnterRequest;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.peer.PeerAddresses;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Discovery {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
+    private final NodeClock clock;
     private final ControlConfig config;
     private final TopologyFile file;
     private final BootstrapFiles bootstrap;
@@ -40,7 +42,8 @@ public final class Discovery {
     /** A discovered topology. It is not fixed if it comes only from the configuration, which may still be corrected. */
     public record Found(Topology topology, boolean isFixed) {}
 
-    public Discovery(ControlConfig config, PeerAddresses addresses) {
+    public Discovery(ControlConfig config, PeerAddresses addresses, NodeClock clock) {
+        this.clock = clock;
         this.config = config;
         this.file = new TopologyFile(config.data());
         this.bootstrap = new BootstrapFiles(config.data());
@@ -54,7 +57,7 @@ public final class Discovery {
      */
     public Optional<Found> find(Supplier<MetadataClient> calls) throws StoreException {
         if (!hasCheckedDirectory) {
-            bootstrap.recordIfEmpty(System.currentTimeMillis());
+            bootstrap.recordIfEmpty(clock.wallMillis());
             hasCheckedDirectory = true;
         }
         if (bootstrap.quarantined().isPresent()) {

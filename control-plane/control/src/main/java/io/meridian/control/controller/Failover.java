@@ -17,8 +17,10 @@ import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.LoggedBatch;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.TermEnd;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,9 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
     /** Voters that have not elected a leader within this time are assumed unable to. */
     private static final long ELECTING_MILLIS_MAX = 30_000;
 
+    /** Far longer than an epoch takes to reach its source, yet the groups resume if this node fails before that. */
+    private static final Duration FREEZE = Duration.ofSeconds(30);
+
     private static final String MAY_BE_LOST =
             "Writes acknowledged after the source replica was last up to date may be lost: the entries known "
                     + "to be missing, and everything that the old voters have accepted since or still accept";
@@ -57,7 +62,9 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
         Outcome outcome = TopologyChanges.progressIfStarted(changeRequest, replicaReports)
                 .orElseGet(() -> start(changeRequest, isNamed, to, replicaReports));
         if (outcome.state() == Outcome.State.UNDER_WAY) {
-            return outcome;
+            return changeRequest.repeats(replicaReports.topology()) && !changeRequest.isDryRun()
+                    ? correct(changeRequest, to, replicaReports).orElse(outcome)
+                    : outcome;
         }
         String leftBehind = lines(replicaReports.topology().groups().stream()
                 .filter(group -> isNamed.test(group) && !group.isStarting())
@@ -67,6 +74,21 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 .map(group -> describeLeftBehind(group, replicaReports.topology())));
         return new Outcome(
                 outcome.state(), outcome.message() + leftBehind, outcome.table(), outcome.done(), outcome.total());
+    }
+
+    /** Records the true ends of logs that have grown despite their freeze; empty if there are none. */
+    private Optional<Outcome> correct(
+            TopologyChanges.ChangeRequest changeRequest, RegionId to, ReplicaReports replicaReports) {
+        List<Group> outgrown = replicaReports.topology().groups().stream()
+                .filter(group -> replicaReports.ofOutgrownSource(group).isPresent())
+                .toList();
+        try {
+            return outgrown.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(startFromFrozenLogs(changeRequest, outgrown, to, replicaReports));
+        } catch (RefusedException refused) {
+            return Optional.of(Outcome.inProgress("waiting to correct the failover: " + refused.getMessage()));
+        }
     }
 
     /** A group without a surviving replica stays as it is: an empty group must never take its place. */
@@ -115,44 +137,81 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                     : noneLost(changeRequest, isNamed, replicaReports);
         }
         try {
-            TopologyEdit edit = new TopologyEdit(now);
             boolean isMetadataLost = lost.contains(now.metadataGroup());
-            if (isMetadataLost) {
-                // The metadata log is lost, so nothing orders this version. The wall clock makes a later failover
-                // outrank an abandoned one; the random part keeps two from being equal.
-                edit.skipToVersion(Math.max(now.version() + VERSION_GAP, loader.agreedClockMicros())
-                        + ThreadLocalRandom.current().nextLong(VERSION_GAP));
-            }
-            Table losses = new Table(
-                    "group",
-                    "source",
-                    "entry",
-                    "entries-missing",
-                    "whole-until-seconds-ago",
-                    "leader-heard-seconds-ago");
-            for (Group group : lost) {
-                requireLost(group, replicaReports);
-                plan(group, to, loader.agreedClockMicros() / 1_000, replicaReports, edit, losses);
-            }
-            recordKnownMoves(edit, replicaReports);
-            Topology next = changeRequest.start(edit, replicaReports);
+            Table losses = lossTable();
+            // Also before a real failover, so that a refused one freezes nothing.
+            Topology preview = nextTopology(changeRequest, lost, to, replicaReports, losses);
             if (changeRequest.isDryRun()) {
                 return Outcome.done("this would " + changeRequest.description() + ". " + MAY_BE_LOST
-                                + warnings(next, lost, replicaReports, loader.memoryBytesMax())
+                                + warnings(preview, lost, replicaReports, loader.memoryBytesMax())
                                 + lines(lost.stream()
-                                        .flatMap(group -> missingSegments(next, group, replicaReports).stream()))
+                                        .flatMap(group -> missingSegments(preview, group, replicaReports).stream()))
                                 + lines(isMetadataLost ? silentRegions(replicaReports) : Stream.empty())
-                                + lines(new MoveRisks(next, lost, replicaReports).of(databases).stream()))
+                                + lines(new MoveRisks(preview, lost, replicaReports).of(databases).stream()))
                         .with(losses);
             }
-            if (!isMetadataLost) {
-                return new TopologyChanges(loader).propose(next, replicaReports);
-            }
-            loader.learn(next.record());
-            return Outcome.inProgress("starting to " + changeRequest.description());
+            return startFromFrozenLogs(changeRequest, lost, to, replicaReports);
         } catch (RefusedException refused) {
             return Outcome.refused(String.valueOf(refused.getMessage()));
         }
+    }
+
+    /**
+     * The epoch records where its source's log ends, and whatever follows counts as lost. The old leader may return at
+     * any time, so the logs must not change between their reports and the epoch.
+     */
+    private Outcome startFromFrozenLogs(
+            TopologyChanges.ChangeRequest changeRequest, List<Group> lost, RegionId to, ReplicaReports earlier)
+            throws RefusedException {
+        Topology now = earlier.topology();
+        ReplicaReports frozen = loader.freezeLogs(earlier, lost, FREEZE);
+        Outcome starting = Outcome.inProgress("starting to " + changeRequest.description());
+        if (frozen.topology().version() != now.version()) {
+            // The caller's next request starts from that version.
+            return starting;
+        }
+        try {
+            Topology next = nextTopology(changeRequest, lost, to, frozen, lossTable());
+            if (!lost.contains(now.metadataGroup())) {
+                return new TopologyChanges(loader).propose(next, frozen);
+            }
+            loader.learn(next.record());
+            return starting;
+        } catch (RefusedException refused) {
+            var _ = loader.freezeLogs(earlier, lost, Duration.ZERO);
+            throw refused;
+        }
+    }
+
+    private static Table lossTable() {
+        return new Table(
+                "group", "source", "entry", "entries-missing", "whole-until-seconds-ago", "leader-heard-seconds-ago");
+    }
+
+    /** The version in which the lost groups have their next epochs. */
+    private Topology nextTopology(
+            TopologyChanges.ChangeRequest changeRequest,
+            List<Group> lost,
+            RegionId to,
+            ReplicaReports replicaReports,
+            Table losses)
+            throws RefusedException {
+        Topology now = replicaReports.topology();
+        TopologyEdit edit = new TopologyEdit(now);
+        if (lost.contains(now.metadataGroup())) {
+            // The metadata log is lost, so nothing orders this version. The wall clock makes a later failover outrank
+            // an abandoned one; the random part keeps two from being equal.
+            edit.skipToVersion(Math.max(now.version() + VERSION_GAP, loader.agreedClockMicros())
+                    + ThreadLocalRandom.current().nextLong(VERSION_GAP));
+        }
+        for (Group group : lost) {
+            if (replicaReports.ofOutgrownSource(group).isEmpty()) {
+                requireLost(group, replicaReports);
+            }
+            plan(group, to, loader.agreedClockMicros() / 1_000, replicaReports, edit, losses);
+        }
+        recordKnownMoves(edit, replicaReports);
+        return changeRequest.start(edit, replicaReports);
     }
 
     /**
@@ -202,7 +261,9 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 .filter(underWay -> lost.stream()
                         .map(group -> group.id().toString())
                         .anyMatch(group -> group.equals(underWay.getSource()) || group.equals(underWay.getTarget())))
-                .map(underWay -> "a move is in progress, and its switch may be lost too: " + underWay.getDescription());
+                .map(underWay -> "a move is in progress, and its switch may be lost too: " + underWay.getDescription()
+                        + ". Its keys may be unavailable until group " + underWay.getTarget()
+                        + " has a leader, or 'admin cancel-move'");
         return lines(Stream.of(move, TopologyChanges.memoryShortage(next, replicaReports, memoryBytesMax))
                 .flatMap(Optional::stream));
     }
@@ -315,16 +376,20 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
         List<TermEnd> terms = best.getValue().getTermsList();
         edit.moveHome(group.id(), to, node -> replicaReports.responds(node) && !replicaReports.hasFailed(node, group));
         // An earlier version reports no level, and would follow a missed move.
-        boolean recordsMoves = best.getValue().getFeatureLevel() >= FeatureLevels.LEVEL_4
+        boolean isAtLevel4 = best.getValue().getFeatureLevel() >= FeatureLevels.LEVEL_4
                 && copies.values().stream().allMatch(copy -> copy.getFeatureLevel() > 0);
-        edit.startEpoch(
-                group.id(),
-                Epoch.newBuilder()
-                        .setSource(best.getKey().name())
-                        .addAllTerms(terms)
-                        .setStartedMillis(nowMillis)
-                        .setHasRecordedMoves(recordsMoves)
-                        .build());
+        Epoch epoch = Epoch.newBuilder()
+                .setSource(best.getKey().name())
+                .addAllTerms(terms)
+                .setStartedMillis(nowMillis)
+                .setHasRecordedMoves(isAtLevel4)
+                .build();
+        List<LoggedBatch> uncommitted = isAtLevel4 ? best.getValue().getUncommittedList() : List.of();
+        if (best.getValue().getEpoch() != group.lineage().getEpoch().getNumber()) {
+            edit.correctEpoch(group.id(), epoch, uncommitted);
+        } else {
+            edit.startEpoch(group.id(), epoch, uncommitted);
+        }
         long index = terms.getFirst().getIndex();
         long committed = replicaReports
                 .of(group)
@@ -346,6 +411,11 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
 
     /** The replicas that a group could continue from. Empty unless the reports have terms. */
     private static Map<NodeId, ReplicaReport> copiesOf(Group group, ReplicaReports replicaReports) {
+        Optional<ReplicaReport> source =
+                replicaReports.ofOutgrownSource(group).filter(report -> report.getTermsCount() > 0);
+        if (source.isPresent()) {
+            return Map.of(new NodeId(group.lineage().getEpoch().getSource()), source.get());
+        }
         Map<NodeId, ReplicaReport> copies = new TreeMap<>();
         for (NodeId node : replicaReports.reports().keySet()) {
             replicaReports

@@ -18,7 +18,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
-/** The operations that add and remove groups and balance their voters and replicas; see docs/groups.md. */
+/** The operations that add and remove groups and balance their voters and replicas; see docs/operations/members.md. */
 record GroupOperations(TopologyChanges changes, GroupRemovals removals) {
     void addTo(OperationRegistry operations) {
         operations.add("add-group", Operation.Role.ADMIN, this::addGroup);

@@ -8,6 +8,7 @@ import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.identity.IncarnationGuard;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.MetadataDocument;
+import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
@@ -29,6 +30,7 @@ import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.membership.ClosedReplicas;
 import io.meridian.store.membership.RestoredGroups;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -67,6 +69,7 @@ public final class MetadataLoader implements AutoCloseable {
 
     private static final long PROPOSAL_SECONDS = 5;
 
+    private final NodeClock clock;
     private final ControlConfig config;
     private final TopologyFile file;
     private final Store store;
@@ -81,7 +84,7 @@ public final class MetadataLoader implements AutoCloseable {
             2, Thread.ofPlatform().daemon().name("metadata-", 0).factory());
     private final Acknowledgements acknowledged;
     private final Set<NodeId> gossiping = ConcurrentHashMap.newKeySet();
-    private final LeaderTasks leaderTasks = new LeaderTasks();
+    private final LeaderTasks leaderTasks;
     private final ReentrantLock following = new ReentrantLock();
     private volatile @Nullable Listener listener;
     private volatile Topology proposed;
@@ -109,12 +112,14 @@ public final class MetadataLoader implements AutoCloseable {
     /** Takes ownership of the client. */
     public MetadataLoader(ControlConfig config, Discovery.Found found, Store store, MetadataClient calls)
             throws StoreException {
+        this.clock = store.clock();
+        this.leaderTasks = new LeaderTasks(clock);
         this.config = config;
         this.file = new TopologyFile(config.data());
         this.store = store;
         this.waitingGroups = new WaitingGroups(new RestoredGroups(config.data().resolve("store")));
         this.calls = calls;
-        this.moves = new MoveCoordinator(config.node(), this, calls);
+        this.moves = new MoveCoordinator(config.node(), this, calls, store.failpoints());
         this.leftovers = new LeftoverReplicas(new ClosedReplicas(config.data().resolve("store")));
         this.acknowledged = new Acknowledgements(config.node());
         this.newest = new AtomicReference<>(file.read()
@@ -125,6 +130,11 @@ public final class MetadataLoader implements AutoCloseable {
         this.isFixed = found.isFixed();
         this.followedVersion = found.topology().version();
         this.incarnations = IncarnationGuard.attach(config, calls.identity(), store, this::topology, this::reopen);
+    }
+
+    /** The node's clock. */
+    public NodeClock clock() {
+        return clock;
     }
 
     /** Starts the background work; the node must already have applied the initial topology. */
@@ -437,6 +447,40 @@ public final class MetadataLoader implements AutoCloseable {
         List<NodeId> others =
                 nodes.stream().filter(node -> !node.equals(config.node())).toList();
         return reportsIn(requestReports(topology(), others, false).await(timeout), false);
+    }
+
+    /**
+     * Freezes the logs of groups on the nodes that have just reported, and collects their reports again, with terms.
+     * Blocks for a few seconds at most.
+     *
+     * @param duration zero ends the freeze
+     */
+    ReplicaReports freezeLogs(ReplicaReports earlier, List<Group> groups, Duration duration) {
+        Topology own = earlier.topology();
+        ExchangeRequest request = ExchangeRequest.newBuilder()
+                .setTopology(own.record())
+                .setWantsReports(true)
+                .setWantsTerms(true)
+                .addAllFrozenGroups(
+                        groups.stream().map(group -> group.id().toString()).toList())
+                .setFreezeMillis(Math.toIntExact(duration.toMillis()))
+                .build();
+        freezeLogs(request);
+        List<String> nodes =
+                others(own).stream().filter(earlier::responds).map(NodeId::name).toList();
+        return reportsIn(
+                Broadcast.send(nodes, node -> exchange(new NodeId(node), own, request.toBuilder()))
+                        .await(),
+                true);
+    }
+
+    /** Ignores a request from an older topology: its groups may be in their next epoch already. */
+    void freezeLogs(ExchangeRequest request) {
+        if (request.getTopology().getVersion() == topology().version()) {
+            request.getFrozenGroupsList().stream()
+                    .flatMap(group -> store.replica(group).stream())
+                    .forEach(replica -> replica.members().freezeLog(Duration.ofMillis(request.getFreezeMillis())));
+        }
     }
 
     /** Adopts the newest topology in another node's log; returns whether that node leads the metadata group. Blocks. */

@@ -30,7 +30,11 @@ import java.util.function.Supplier;
 
 /** The gRPC service for topology gossip, proposals, layout switches and join requests. */
 public final class MetadataService extends CatalogPeerGrpc.CatalogPeerImplBase {
-    /** Each peer has only a few requests in flight. */
+    /**
+     * Limit (peers): Topology requests from other nodes that run at once | {IN_FLIGHT_MAX} | Refused, and retried
+     *
+     * <p>Each peer has only a few requests in flight.
+     */
     private static final int IN_FLIGHT_MAX = 1_024;
 
     private final ControlConfig config;
@@ -54,6 +58,7 @@ public final class MetadataService extends CatalogPeerGrpc.CatalogPeerImplBase {
         respondAsync(answer, () -> {
             loader.learn(request.getTopology());
             ExchangeAnswer.Builder response = ExchangeAnswer.newBuilder();
+            loader.freezeLogs(request);
             if (request.getWantsReports()) {
                 response.addAllReports(loader.reports(request.getWantsTerms()));
                 response.addAllRestoredGroups(loader.waitingGroups().missingFrom(loader.topology()));

@@ -3,6 +3,8 @@ package io.meridian.control.controller;
 
 import io.meridian.engine.Quorums;
 import io.meridian.engine.placement.Layout;
+import io.meridian.failpoint.Failpoint;
+import io.meridian.failpoint.Failpoints;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.Database;
@@ -18,6 +20,7 @@ import io.meridian.proto.SwitchAnswer;
 import io.meridian.proto.SwitchRequest;
 import io.meridian.router.route.Layouts;
 import io.meridian.rpc.Broadcast;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +35,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The mover's access to the topology and to the other nodes' routers. Thread-safe. */
 public final class MoveCoordinator {
-    /** How long beyond the requested pause a node holds commands before it assumes that the mover has died. */
+    /**
+     * Limit (moves): Time that commands are held at the switch | {@code --pause-ms} plus {HOLD_GRACE_MILLIS};
+     * {Layouts.MISSED_MOVE_HOLD_MILLIS} at a node that had followed a [missed
+     * move](../operations/moves.md#moves-and-failovers) | They proceed, and may get {@code TRYAGAIN}
+     *
+     * <p>How long beyond the requested pause a node holds commands before it assumes that the mover has died.
+     */
     public static final int HOLD_GRACE_MILLIS = 2_000;
 
+    private final NodeClock clock;
+    private final Failpoints failpoints;
     private final NodeId self;
     private final MetadataLoader loader;
     private final MetadataClient calls;
@@ -43,10 +54,17 @@ public final class MoveCoordinator {
     private volatile @Nullable Catalog catalog;
     private volatile MoveProgress progress = MoveProgress.getDefaultInstance();
 
-    MoveCoordinator(NodeId self, MetadataLoader loader, MetadataClient calls) {
+    MoveCoordinator(NodeId self, MetadataLoader loader, MetadataClient calls, Failpoints failpoints) {
+        this.failpoints = failpoints;
+        this.clock = loader.clock();
         this.self = self;
         this.loader = loader;
         this.calls = calls;
+    }
+
+    /** The node's clock. */
+    public NodeClock clock() {
+        return clock;
     }
 
     /** Routes layout switches from movers to this node's router from now on. */
@@ -225,6 +243,7 @@ public final class MoveCoordinator {
                         .build(),
                 awaited,
                 move.getPauseMillis() / 2);
+        var _ = failpoints.reach(Failpoint.MOVE_HOLDS_COMMANDS);
     }
 
     /** Makes all nodes resume with a layout; does not wait for them. */
@@ -238,7 +257,7 @@ public final class MoveCoordinator {
     }
 
     private void broadcastSwitch(SwitchRequest request, Set<String> awaited, long millis) throws InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        long endNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
         List<String> others = loader.topology().nodes().stream()
                 .map(node -> node.id().name())
                 .filter(node -> !node.equals(self()))
@@ -246,7 +265,7 @@ public final class MoveCoordinator {
         Broadcast<SwitchAnswer> sent = Broadcast.send(others, node -> calls.switchLayout(node, request));
         switchLocally(request, millis);
         // A late node is harmless: the old group rejects its commands.
-        var _ = sent.only(awaited).await(Duration.ofNanos(endNanos - System.nanoTime()));
+        var _ = sent.only(awaited).await(Duration.ofNanos(endNanos - clock.nanos()));
     }
 
     /** Handles a switch request from another node's mover. */
@@ -281,6 +300,25 @@ public final class MoveCoordinator {
         if (now.move().filter(move::equals).isPresent() && now.mayEndMoveWith(effective)) {
             var _ = loader.proposeToLeader(ChangeCompletion.moved(now, effective, failure), replicaReports);
         }
+    }
+
+    /**
+     * Starts a move again, so that its {@linkplain Topology#holdsSource held source} serves the keys. Blocks for a few
+     * seconds at most.
+     *
+     * @param stay the entry at which the source was known to have kept them
+     */
+    public void restart(MoveRecord move, Layout.Fence stay) {
+        ReplicaReports replicaReports = loader.collectReports(false);
+        Topology now = replicaReports.topology();
+        if (now.move().filter(move::equals).isPresent() && now.surviving(stay).equals(stay)) {
+            var _ = loader.proposeToLeader(ChangeCompletion.restarted(now), replicaReports);
+        }
+    }
+
+    /** The regions that may lack a move's record on disk. Blocks for a few seconds at most. */
+    public Set<String> regionsWithout(MoveRecord move) {
+        return loader.collectReports(false).regionsWithout(move.getSince());
     }
 
     /** Records the local mover's progress; an empty text means that it has finished. */

@@ -7,7 +7,6 @@ import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
@@ -18,18 +17,22 @@ import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
-import io.meridian.proto.Change;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.MoveRecord;
 import io.meridian.router.Router;
-import io.meridian.router.route.Layouts;
 import io.meridian.store.Store;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
-/** The operations that list databases and move them or their prefixes; see docs/moves.md. */
+/**
+ * The operations that list databases and move them or their prefixes; see docs/operations/moves.md.
+ *
+ * <p>Limit (moves): Concurrent moves, per cluster | One | An operator's is refused, or waits for an automatic one.
+ * Changes of placement are queued, one per database
+ */
 public final class MoveOperations {
     static final int PAUSE_MILLIS_DEFAULT = 1_000;
     private static final int PAUSE_MILLIS_MIN = 100;
@@ -40,15 +43,15 @@ public final class MoveOperations {
     private final LocationListing listing;
     private final MetadataLoader loader;
     private final Store store;
-    private final Layouts layouts;
+    private final Router router;
     private final TopologyChanges changes;
 
     public MoveOperations(MetadataLoader loader, Store store, Router router, DatabaseRecords records) {
         this.catalog = router.catalog();
         this.loader = loader;
         this.store = store;
-        this.layouts = router.layouts();
-        this.listing = new LocationListing(catalog, records, layouts, store, loader::topology);
+        this.router = router;
+        this.listing = new LocationListing(catalog, records, router.layouts(), store, loader::topology);
         this.changes = new TopologyChanges(loader);
     }
 
@@ -57,17 +60,6 @@ public final class MoveOperations {
         operations.add("move-database", Operation.Role.ADMIN, request -> move(request, ""));
         operations.add("place-prefix", Operation.Role.ADMIN, this::placePrefix);
         operations.add("cancel-move", Operation.Role.ADMIN, this::cancel);
-    }
-
-    /** Until a restored group knows that it owns the keys, it is not even certain that they need no move. */
-    private void requireUncontested(Database database, String group) throws RefusedException {
-        if (store.replica(group)
-                .map(replica -> replica.ownerships().get(database.id()))
-                .filter(KeyOwnership::isContested)
-                .isPresent()) {
-            throw new RefusedException(
-                    "group " + group + " was restored, and another group may have a later copy: see 'admin doctor'");
-        }
     }
 
     private Outcome placePrefix(Operation.Request request) {
@@ -90,23 +82,10 @@ public final class MoveOperations {
                 ? ChangeKind.MOVE_DATABASE.of(database.name(), to)
                 : ChangeKind.MOVE_PREFIX.of(prefix, database.name(), to);
         StringBuilder plan = new StringBuilder();
-        Outcome outcome = changes.make(TopologyOperations.changeRequest(request, key), (edit, replicaReports) -> {
-            Topology now = replicaReports.topology();
-            Optional<MoveRecord> inProgress = now.move();
-            if (inProgress.isPresent()) {
-                Change change = now.record().getChange();
-                if (key.matches(change)
-                        && inProgress.get().getDescription().equals(change.getDescription())
-                        && !request.isDryRun()) {
-                    return;
-                }
-                throw new RefusedException("another operation is in progress: "
-                        + inProgress.get().getDescription() + ". Wait for it, or see 'admin cancel-move'");
-            }
-            replicaReports.requireNoRestoredGroupWith(database.id());
-            Layout from = layouts.newestRouted(database, now);
+        Function<Topology, AffectedKeys> keys = AffectedKeys.finder(database, Bytes.of(prefix), router);
+        Outcome outcome = changes.make(TopologyOperations.changeRequest(request, key), keys, (edit, replicaReports) -> {
+            Layout from = router.layouts().newestRouted(database, replicaReports.topology());
             String source = from.groupOf(Bytes.of(prefix));
-            requireUncontested(database, source);
             String target = targetOf(to, database, source, from, replicaReports);
             if (!target.equals(source)) {
                 Layout next = from.moved(Bytes.of(prefix), target);

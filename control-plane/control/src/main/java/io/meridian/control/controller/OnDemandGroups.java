@@ -20,6 +20,7 @@ import io.meridian.metadata.UnknownName;
 import io.meridian.metadata.VoteBalancer;
 import io.meridian.proto.RestoredGroup;
 import io.meridian.router.Router;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -41,6 +42,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Of two proposals for the same topology version only the first takes effect. The loser then finds the winner's
  * group, so concurrent requests add no duplicates. Only the group's home region and the metadata group must be up.
+ *
+ * <p>Limit (peers): Groups added on demand | {placement.groups-max} | A create or a change of read regions that needs
+ * another is refused
  */
 public final class OnDemandGroups {
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandGroups.class);
@@ -52,6 +56,7 @@ public final class OnDemandGroups {
     private static final Duration SLOW_RESPONSE = Duration.ofSeconds(3);
     private static final long POLL_MILLIS = 30;
 
+    private final NodeClock clock;
     private final MetadataLoader loader;
     private final Router router;
     private final int groupsMax;
@@ -60,6 +65,7 @@ public final class OnDemandGroups {
 
     /** @param groupsMax the highest number of groups that may have been added on demand */
     public OnDemandGroups(MetadataLoader loader, Router router, int groupsMax) {
+        this.clock = router.clock();
         this.loader = loader;
         this.router = router;
         this.groupsMax = groupsMax;
@@ -73,7 +79,7 @@ public final class OnDemandGroups {
      */
     public GroupId obtain(GroupSpec spec, ToIntFunction<GroupId> load)
             throws RefusedException, TimeoutException, InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = clock.nanos() + TIMEOUT.toNanos();
         while (true) {
             Topology now = loader.topology();
             for (RegionId region : spec.regions()) {
@@ -89,14 +95,14 @@ public final class OnDemandGroups {
             if (found.isPresent() && (isUsable(found.get()) || !isStartingUp(found.get()))) {
                 return found.get().id();
             }
-            if (System.nanoTime() - deadline >= 0) {
+            if (clock.nanos() - deadline >= 0) {
                 throw new TimeoutException("a new Raft group in region " + spec.home() + " did not start within "
                         + TIMEOUT.toSeconds() + " s");
             }
             if (found.isEmpty()) {
                 stepInTurn(spec, deadline);
             }
-            Thread.sleep(POLL_MILLIS); // no event signals that a group has bootstrapped on other nodes
+            clock.sleep(POLL_MILLIS); // no event signals that a group has bootstrapped on other nodes
         }
     }
 
@@ -129,7 +135,7 @@ public final class OnDemandGroups {
      */
     public Topology topologyAfter(long revision) throws TimeoutException, InterruptedException {
         Command.Query hasRevision = keys -> keys.records().revision() >= revision ? Reply.OK : Reply.NIL;
-        long deadline = System.nanoTime() + SLOW_RESPONSE.toNanos();
+        long deadline = clock.nanos() + SLOW_RESPONSE.toNanos();
         do {
             boolean isLocal = loader.metadataReplica()
                     .filter(own -> own.epoch() == own.membership().epoch().getNumber())
@@ -144,15 +150,15 @@ public final class OnDemandGroups {
             if (leader.isPresent() && loader.learnFromLeader(new NodeId(leader.get()))) {
                 return loader.topology();
             }
-            Thread.sleep(POLL_MILLIS); // no event signals the end of an election
-        } while (System.nanoTime() - deadline < 0);
+            clock.sleep(POLL_MILLIS); // no event signals the end of an election
+        } while (clock.nanos() - deadline < 0);
         throw new TimeoutException("the metadata group has no leader");
     }
 
     private void stepInTurn(GroupSpec spec, long deadline)
             throws RefusedException, TimeoutException, InterruptedException {
         ReentrantLock lock = steps.computeIfAbsent(spec.home(), _ -> new ReentrantLock(true));
-        if (lock.tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        if (lock.tryLock(deadline - clock.nanos(), TimeUnit.NANOSECONDS)) {
             try {
                 step(spec);
             } finally {
@@ -188,6 +194,11 @@ public final class OnDemandGroups {
         }
         Set<GroupId> reserved = new HashSet<>(reports.reservedNames());
         reserved.addAll(loader.reservedNames());
+        // After a restore, a database may be in a group that has no backup. It must not turn up empty in a new one.
+        router.catalog().databases().stream()
+                .flatMap(database -> router.layouts().now(database).groups().stream())
+                .map(GroupId::parse)
+                .forEach(reserved::add);
         propose(OnDemandEdits.added(now, spec, metadataLevel(), groupsMax, reserved, reports::mayVote, this::leaderOf));
     }
 

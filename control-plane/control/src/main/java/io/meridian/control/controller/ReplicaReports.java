@@ -8,6 +8,7 @@ import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.proto.Epoch;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.RestoredGroup;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,26 +37,22 @@ record ReplicaReports(
 
     /** The names that no other group may take, because nodes have restored groups with them. */
     Set<GroupId> reservedNames() {
-        return restored.values().stream()
-                .flatMap(List::stream)
-                .map(group -> GroupId.parse(group.getId()))
-                .filter(id -> topology.findGroup(id).isEmpty())
-                .collect(Collectors.toSet());
+        return waitingGroups().map(group -> GroupId.parse(group.getId())).collect(Collectors.toSet());
     }
 
-    /**
-     * Refuses to relocate a database that has moved into a restored group which the cluster has yet to add. A second
-     * move from its old group would create a rival layout.
-     */
-    void requireNoRestoredGroupWith(int database) throws RefusedException {
-        for (RestoredGroup group :
-                restored.values().stream().flatMap(List::stream).toList()) {
-            if (topology.findGroup(GroupId.parse(group.getId())).isEmpty()
-                    && group.getLayoutsList().stream().anyMatch(layout -> layout.getDatabase() == database)) {
-                throw new RefusedException(
-                        "it has moved to the restored group " + group.getId() + ", which has yet to start");
-            }
-        }
+    /** The restored group into which a database had moved, if the cluster has yet to add it. */
+    Optional<String> waitingGroupWith(int database) {
+        return waitingGroups()
+                .filter(group -> group.getLayoutsList().stream().anyMatch(layout -> layout.getDatabase() == database))
+                .map(RestoredGroup::getId)
+                .findFirst();
+    }
+
+    private Stream<RestoredGroup> waitingGroups() {
+        return restored.values().stream()
+                .flatMap(List::stream)
+                .filter(group ->
+                        topology.findGroup(GroupId.parse(group.getId())).isEmpty());
     }
 
     boolean responds(NodeId node) {
@@ -67,7 +65,7 @@ record ReplicaReports(
      */
     void requireAllRespondIfGroupsRemoved(Topology next) throws RefusedException {
         if (topology.groups().stream()
-                .allMatch(group -> next.findGroup(group.id()).isPresent())) {
+                .allMatch(group -> next.findGroup(group.id()).isPresent() || awaitsBootstrap(group))) {
             return;
         }
         for (NodeAddress node : next.nodes()) {
@@ -87,9 +85,24 @@ record ReplicaReports(
         return group.isStarting() || isStranded(group);
     }
 
+    /** Whether a group that was added is not known to have had a leader. It needs all of its voters to get one. */
+    boolean awaitsBootstrap(Group group) {
+        return group.lineage().getSince() > 0
+                && !group.lineage().getHasBegun()
+                && leaderOf(group).isEmpty();
+    }
+
     /** Whether a group is restricted to some regions, and none of its nodes responds. */
     boolean isStranded(Group group) {
         return group.isRestricted() && group.nodes().stream().noneMatch(this::responds);
+    }
+
+    /** The regions in which fewer than half of the nodes respond, and have a topology version on disk. */
+    Set<String> regionsWithout(long version) {
+        // A node writes a version before its replicas learn of it.
+        Predicate<NodeId> has = node -> responds(node)
+                && reports.getOrDefault(node, List.of()).stream().allMatch(report -> report.getVersion() >= version);
+        return Acknowledgements.regionsWithout(has, topology);
     }
 
     /** Whether a node can become a voter: it responds, and none of its replicas has stopped. */
@@ -119,6 +132,17 @@ record ReplicaReports(
                 .filter(report -> report.getGroup().equals(group.id().toString())
                         && report.getVersion() >= group.lineage().getSince()
                         && report.getEpoch() == group.lineage().getEpoch().getNumber())
+                .findFirst();
+    }
+
+    /** The report of a failover's source, if its log has grown so that it cannot begin the epoch. */
+    Optional<ReplicaReport> ofOutgrownSource(Group group) {
+        Epoch epoch = group.lineage().getEpoch();
+        return reports.entrySet().stream()
+                .filter(node -> node.getKey().name().equals(epoch.getSource()))
+                .flatMap(node -> node.getValue().stream())
+                .filter(report -> report.getGroup().equals(group.id().toString())
+                        && report.getOutgrownEpoch() == epoch.getNumber())
                 .findFirst();
     }
 

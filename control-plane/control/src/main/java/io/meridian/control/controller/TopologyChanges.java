@@ -12,17 +12,41 @@ import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.Change;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Carries out topology changes, one at a time, and rejects any that would cost a group its majority. */
+/**
+ * Carries out topology changes, one at a time. Rejects any that another operation {@linkplain #EXCLUSIONS excludes}, or
+ * that would cost a group its majority.
+ */
 record TopologyChanges(MetadataLoader loader) {
     /** A change may put a node over its memory limit by a quarter; evictions or removals bring it back. */
     private static final int OVERCOMMIT_DIVISOR = 4;
 
     /** Starts the run id of each change that carries out a managed database's placement. */
     static final String AUTOMATIC_RUN = "placement-";
+
+    /** An operation that can outlast its topology change, or that has none. */
+    private enum Obstacle {
+        /** A move of any database. */
+        MOVE,
+        /** The restore of a group that has the database, until the cluster has added that group. */
+        RESTORED_GROUP,
+        /** The restore of the keys' group, until it knows that no other group has a later copy. */
+        CONTEST
+    }
+
+    /**
+     * What excludes each kind of change, besides another change in progress. It applies even to a request that
+     * supersedes or seems to need no change: after a restore, the keys may not be where they seem to be.
+     */
+    private static final Map<ChangeKind, List<Obstacle>> EXCLUSIONS = Map.of(
+            ChangeKind.MOVE_DATABASE, List.of(Obstacle.MOVE, Obstacle.RESTORED_GROUP, Obstacle.CONTEST),
+            ChangeKind.MOVE_PREFIX, List.of(Obstacle.MOVE, Obstacle.RESTORED_GROUP, Obstacle.CONTEST),
+            ChangeKind.PLACE_GROUP, List.of(Obstacle.RESTORED_GROUP));
 
     /**
      * A request for a change, which the caller repeats until it is done.
@@ -66,6 +90,15 @@ record TopologyChanges(MetadataLoader loader) {
             return last.getIsUnderWay() && key.matches(last);
         }
 
+        /** Whether it repeats the move in progress. */
+        private boolean repeatsMove(Topology topology) {
+            return !isDryRun
+                    && repeats(topology)
+                    && topology.move()
+                            .filter(move -> move.getDescription().equals(description()))
+                            .isPresent();
+        }
+
         /** An operator's command waits for an automatic change, or a long queue of them would lock operators out. */
         boolean queuesBehind(Change last) {
             return last.getIsUnderWay()
@@ -92,12 +125,21 @@ record TopologyChanges(MetadataLoader loader) {
 
     /** Starts a change unless it has already started, and reports its progress. Blocks for a few seconds at most. */
     Outcome make(ChangeRequest changeRequest, Edit what) {
+        return make(changeRequest, TopologyChanges::noKeys, what);
+    }
+
+    /** The same for a change that relocates keys. */
+    Outcome make(ChangeRequest changeRequest, Function<Topology, AffectedKeys> keys, Edit what) {
         ReplicaReports replicaReports = loader.collectReports(false);
         // Without a run id, only the edit distinguishes the stuck request from the one that corrects it.
         boolean mayCorrect = changeRequest.supersedes() && changeRequest.run().isEmpty();
         return progressIfStarted(changeRequest, replicaReports)
                 .filter(_ -> !mayCorrect)
-                .orElseGet(() -> start(changeRequest, what, replicaReports));
+                .orElseGet(() -> start(changeRequest, keys, what, replicaReports));
+    }
+
+    private static AffectedKeys noKeys(Topology topology) {
+        throw new IllegalStateException("a change that relocates keys must name them");
     }
 
     /** Like {@link #make}, but starts one change after another until the edit has nothing left to do. */
@@ -107,7 +149,7 @@ record TopologyChanges(MetadataLoader loader) {
         if (last.isPresent() && last.get().state() != Outcome.State.DONE) {
             return last.get();
         }
-        Outcome next = start(changeRequest, round, replicaReports);
+        Outcome next = start(changeRequest, TopologyChanges::noKeys, round, replicaReports);
         return next.state() == Outcome.State.DONE ? last.orElse(next) : next;
     }
 
@@ -118,7 +160,11 @@ record TopologyChanges(MetadataLoader loader) {
                 : changeRequest.earlierIn(replicaReports.topology());
     }
 
-    private Outcome start(ChangeRequest changeRequest, Edit what, ReplicaReports replicaReports) {
+    private Outcome start(
+            ChangeRequest changeRequest,
+            Function<Topology, AffectedKeys> keys,
+            Edit what,
+            ReplicaReports replicaReports) {
         Topology now = replicaReports.topology();
         if (changeRequest.isInDoubt(loader.proposed(), replicaReports)) {
             return inDoubt(now);
@@ -127,7 +173,11 @@ record TopologyChanges(MetadataLoader loader) {
             return Outcome.inProgress("waiting for a change that the owner of a database has requested: "
                     + now.record().getChange().getDescription());
         }
+        if (changeRequest.repeatsMove(now)) {
+            return progress(replicaReports);
+        }
         try {
+            requireAdmitted(changeRequest.key().kind(), keys, replicaReports);
             TopologyEdit edit = new TopologyEdit(now);
             what.make(edit, replicaReports);
             Change last = now.record().getChange();
@@ -157,6 +207,41 @@ record TopologyChanges(MetadataLoader loader) {
         } catch (RefusedException refused) {
             return Outcome.refused(String.valueOf(refused.getMessage()));
         }
+    }
+
+    static void requireAdmitted(ChangeKind kind, Function<Topology, AffectedKeys> keys, ReplicaReports replicaReports)
+            throws RefusedException {
+        Topology now = replicaReports.topology();
+        for (Obstacle obstacle : EXCLUSIONS.getOrDefault(kind, List.of())) {
+            Optional<String> refusal =
+                    switch (obstacle) {
+                        case MOVE ->
+                            now.move()
+                                    .map(move -> "another operation is in progress: " + move.getDescription()
+                                            + ". Wait for it, or see 'admin cancel-move'");
+                        case RESTORED_GROUP -> awaitedGroup(keys.apply(now), replicaReports);
+                        case CONTEST ->
+                            Optional.of(keys.apply(now))
+                                    .filter(AffectedKeys::isContested)
+                                    .map(
+                                            contested -> "group " + contested.group()
+                                                    + " was restored, and another group may have a later copy: see 'admin doctor'");
+                    };
+            if (refusal.isPresent()) {
+                throw new RefusedException(refusal.get());
+            }
+        }
+    }
+
+    /** A second move from the database's old group would create a rival layout. */
+    private static Optional<String> awaitedGroup(AffectedKeys keys, ReplicaReports replicaReports) {
+        if (replicaReports.topology().findGroup(GroupId.parse(keys.group())).isEmpty()) {
+            return Optional.of("its keys are in group " + keys.group()
+                    + ", which the cluster lacks: after a restore, see the nodes' /readyz");
+        }
+        return replicaReports
+                .waitingGroupWith(keys.database())
+                .map(group -> "it has moved to the restored group " + group + ", which has yet to start");
     }
 
     /** The outcome while a change {@linkplain ChangeRequest#isInDoubt is in doubt}. */
@@ -229,6 +314,11 @@ record TopologyChanges(MetadataLoader loader) {
                 || ((changeRequest.supersedes() || replicaReports.isDormant(before))
                         && before.voters().equals(next.voters()))) {
             return;
+        }
+        if (replicaReports.awaitsBootstrap(before)) {
+            throw new RefusedException("group " + next.id()
+                    + " has yet to bootstrap, which takes all of its voters: start them, or first run 'admin remove-group "
+                    + next.id() + " --supersede'");
         }
         if (replicaReports.leaderOf(before).isEmpty()) {
             throw new RefusedException(

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The operations that show and change the topology; see docs/members.md. */
+/** The operations that show and change the topology; see docs/operations/members.md. */
 public final class TopologyOperations {
     /** How many election timeouts must pass without a leader before a failover is allowed. */
     private static final int SILENT_TIMEOUTS = 3;

@@ -2,6 +2,7 @@
 package io.meridian.control.doctor;
 
 import io.meridian.control.doctor.Finding.Severity;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +18,14 @@ import java.util.concurrent.TimeoutException;
 final class Checks {
     static final int FINDINGS_MAX = 32;
 
+    private final NodeClock clock;
     // Both keyed by the check's name; guarded by the monitor.
     private final Map<String, Check> checks = new TreeMap<>();
     private final Map<String, Future<List<Finding>>> runs = new TreeMap<>();
+
+    Checks(NodeClock clock) {
+        this.clock = clock;
+    }
 
     synchronized void add(String name, Check check) {
         checks.put(name, check);
@@ -31,11 +37,11 @@ final class Checks {
     }
 
     List<Finding> findings(Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = clock.nanos() + timeout.toNanos();
         List<Finding> all = new ArrayList<>();
         for (Map.Entry<String, Future<List<Finding>>> run : start().entrySet()) {
             try {
-                List<Finding> found = run.getValue().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                List<Finding> found = run.getValue().get(deadline - clock.nanos(), TimeUnit.NANOSECONDS);
                 all.addAll(found.subList(0, Math.min(found.size(), FINDINGS_MAX)));
             } catch (TimeoutException hangs) {
                 all.add(unchecked(run.getKey(), "timed out"));

@@ -14,6 +14,7 @@ import io.meridian.rpc.Broadcast;
 import io.meridian.store.Store;
 import io.meridian.store.StoreHealth;
 import io.meridian.store.peer.PersistentChannels;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -33,14 +34,17 @@ public final class ClusterPoller implements AutoCloseable {
     /** Room for the most audit lines of the greatest length. */
     private static final int ANSWER_BYTES_MAX = 4 << 20;
 
+    private final NodeClock clock;
     private final Doctor doctor;
     private final Supplier<Topology> topology;
     private final PersistentChannels channels;
     private final SharedRun<ClusterDiagnostics> status = new SharedRun<>(this::askForStatus);
     private final SharedRun<ClusterDiagnostics> examination;
-    private volatile long usedNanos = System.nanoTime() - IDLE.toNanos();
+    private volatile long usedNanos;
 
     public ClusterPoller(Doctor doctor, Store store, Supplier<Topology> topology) {
+        this.clock = store.clock();
+        this.usedNanos = clock.nanos() - IDLE.toNanos();
         StoreHealth vitals = new StoreHealth(store);
         this.doctor = doctor;
         this.topology = topology;
@@ -81,7 +85,7 @@ public final class ClusterPoller implements AutoCloseable {
 
     private <R> NodeAnswers<R> askAll(
             Topology now, Supplier<CompletableFuture<R>> local, BiConsumer<DoctorPeerStub, StreamObserver<R>> remote) {
-        Duration timeout = System.nanoTime() - usedNanos >= IDLE.toNanos() ? CONNECTING_TIMEOUT : TIMEOUT;
+        Duration timeout = clock.nanos() - usedNanos >= IDLE.toNanos() ? CONNECTING_TIMEOUT : TIMEOUT;
         Broadcast<R> sent = Broadcast.send(
                 now.nodes().stream().map(node -> node.id().name()).toList(),
                 node -> node.equals(self())
@@ -89,7 +93,7 @@ public final class ClusterPoller implements AutoCloseable {
                         : Broadcast.unary(reply -> remote.accept(
                                 DoctorPeerGrpc.newStub(channels.to(node)).withDeadlineAfter(timeout), reply)));
         NodeAnswers<R> answers = NodeAnswers.await(sent, timeout);
-        usedNanos = System.nanoTime();
+        usedNanos = clock.nanos();
         return answers;
     }
 

@@ -120,7 +120,7 @@ final class Diagnosis {
                 Severity.WARNING,
                 "members-changing",
                 "not complete yet: " + change,
-                "Do not restart any node until it completes: groups may have other voters than are "
+                "Restart no healthy node until it completes: groups may have other voters than are "
                         + "counted here. 'meridian admin topology' shows what the change is waiting for.");
     }
 

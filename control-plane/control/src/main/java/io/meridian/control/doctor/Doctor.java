@@ -24,6 +24,7 @@ import io.meridian.store.Store;
 import io.meridian.store.StoreHealth;
 import io.meridian.store.common.ReplicaStatus;
 import io.meridian.store.segment.repair.RepairStatus;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,12 +46,16 @@ public final class Doctor {
     private static final Duration RESPONSE_TIMEOUT = CHECK_TIMEOUT.plusSeconds(4);
 
     private static final int ANSWER_BYTES_MAX = 1 << 20;
+    /**
+     * Limit (diagnostics): {@code admin doctor}: concurrent diagnostics | {IN_FLIGHT_MAX}, which share each check;
+     * {Checks.FINDINGS_MAX} findings per check | Refused; further findings are omitted
+     */
     private static final int IN_FLIGHT_MAX = 16;
 
     private final String self;
     private final String version;
     private final RecentAudit audit;
-    private final Checks checks = new Checks();
+    private final Checks checks;
     private final Set<String> skipped = ConcurrentHashMap.newKeySet();
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
     // Null while the node starts or stops.
@@ -62,7 +67,8 @@ public final class Doctor {
 
     private volatile Supplier<Optional<Finding>> memory = Optional::empty;
 
-    public Doctor(String self, String version, RecentAudit audit) {
+    public Doctor(String self, String version, RecentAudit audit, NodeClock clock) {
+        this.checks = new Checks(clock);
         this.self = self;
         this.version = version;
         this.audit = audit;

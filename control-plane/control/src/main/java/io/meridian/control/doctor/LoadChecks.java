@@ -12,6 +12,7 @@ import io.meridian.router.Router;
 import io.meridian.router.stats.TrafficSample;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -54,8 +55,9 @@ public final class LoadChecks {
                                 share(key, sample) + " are for one key of database "
                                         + key.subject().database(),
                                 "Cache it in the clients (CLIENT TRACKING), read it from more nodes, "
-                                        + "or split it. The database's users can identify it with HOTKEYS "
-                                        + "START and HOTKEYS GET.")
+                                        + "or split it. The database's users can identify it in the console's "
+                                        + "Diagnostics tab, or, in a configured database, with HOTKEYS START and "
+                                        + "HOTKEYS GET.")
                         .ofKey(printable(key.subject().name())));
             }
         }
@@ -92,12 +94,12 @@ public final class LoadChecks {
 
     /** Scans for at most a second. Covers only groups that this node leads, so that each is scanned once. */
     public static List<Finding> bigKeys(Store store, List<Database> databases) {
-        long deadline = System.nanoTime() + SEARCH.toNanos();
+        long deadline = store.clock().nanos() + SEARCH.toNanos();
         List<Finding> found = new ArrayList<>();
         for (Replica replica : store.replicas()) {
             for (Database database : replica.isLeader() ? databases : List.<Database>of()) {
                 for (int number = 0; number < GroupKeys.NUMBERS; number++) {
-                    new Search(replica, database, number, found).until(deadline);
+                    new Search(replica, database, number, found, store.clock()).until(deadline);
                 }
             }
         }
@@ -106,13 +108,15 @@ public final class LoadChecks {
 
     /** A scan of one numbered database. */
     private static final class Search {
+        private final NodeClock clock;
         private final Replica replica;
         private final Database database;
         private final int number;
         private final List<Finding> found;
         private long cursor;
 
-        Search(Replica replica, Database database, int number, List<Finding> found) {
+        Search(Replica replica, Database database, int number, List<Finding> found, NodeClock clock) {
+            this.clock = clock;
             this.replica = replica;
             this.database = database;
             this.number = number;
@@ -129,7 +133,7 @@ public final class LoadChecks {
                 hasMore = reply.equals(Reply.OK)
                         && cursor != 0
                         && found.size() < Checks.FINDINGS_MAX
-                        && System.nanoTime() - deadlineNanos < 0;
+                        && clock.nanos() - deadlineNanos < 0;
             }
         }
 

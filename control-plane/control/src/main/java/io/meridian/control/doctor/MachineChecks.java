@@ -92,10 +92,10 @@ public final class MachineChecks {
             int slow = 0;
             // Once most syncs are slow the median is known, and more would only delay the operator.
             for (int i = 0; i < SYNCS && 2 * slow < SYNCS; i++) {
-                long startNanos = System.nanoTime();
+                long startNanos = store.clock().nanos();
                 probe.write(ByteBuffer.allocate(SYNC_BYTES), 0);
                 probe.force(false);
-                millis[i] = (System.nanoTime() - startNanos) / 1_000_000;
+                millis[i] = (store.clock().nanos() - startNanos) / 1_000_000;
                 slow += millis[i] > SYNC_MILLIS_MAX ? 1 : 0;
             }
         } finally {
@@ -219,7 +219,8 @@ public final class MachineChecks {
                 "memory-full",
                 "the keys of " + whose + " take " + size(bytes) + " of " + size(bytesMax),
                 "At the limit, writes fail with OOM. Remove keys, raise maxmemory and the heap on "
-                        + "all nodes, or set a maxmemory-policy that evicts keys.");
+                        + "all nodes, or set a maxmemory-policy that evicts keys. For a created database, use "
+                        + "'database update' with --plan or --eviction.");
     }
 
     public static List<Finding> certificate(Instant expiry, Instant now) {

@@ -5,6 +5,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.queue.QueuePart;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
@@ -62,7 +63,7 @@ public final class QueueStatuses {
 
     private static Command.Query collector(Map<Integer, QueueUsage.Status> all) {
         Command.Query query = keys -> {
-            keys.forEachQueue((usage, database) -> all.put(database, usage.status()));
+            keys.part(QueuePart.class).forEachServed((usage, database) -> all.put(database, usage.status()));
             return Reply.OK;
         };
         return query.answering();

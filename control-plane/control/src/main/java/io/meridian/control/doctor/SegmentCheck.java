@@ -3,6 +3,7 @@ package io.meridian.control.doctor;
 
 import io.meridian.control.doctor.Finding.Severity;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.family.topic.TopicCommands;
@@ -91,9 +92,14 @@ public final class SegmentCheck {
         Command.Query query = keys ->
                 new Reply.Bulk(Bytes.of(partitionOf(lost.segment(), TopicCommands.stateOf(keys, TopicLimits.DEFAULT))
                         .orElse("a deleted topic")));
-        return replica.read(lost.database(), 0, query) instanceof Reply.Bulk(Bytes text)
-                ? text.toString()
-                : "a partition";
+        try {
+            return replica.read(lost.database(), 0, query) instanceof Reply.Bulk(Bytes text)
+                    ? text.toString()
+                    : "a partition";
+        } catch (CommandException _) {
+            // The group does not serve the database, as during a move.
+            return "a partition";
+        }
     }
 
     private static Optional<String> partitionOf(Segment segment, TopicState state) {

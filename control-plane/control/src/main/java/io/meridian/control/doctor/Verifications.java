@@ -112,7 +112,7 @@ public final class Verifications implements Operation, AutoCloseable {
         nodes.retainAll(replica.membership().nodes());
         differing.put(found.group(), Set.copyOf(nodes));
         switch (found.verdict()) {
-            case EQUAL -> equalSeconds.put(found.group(), System.currentTimeMillis() / 1_000);
+            case EQUAL -> equalSeconds.put(found.group(), store.clock().wallMillis() / 1_000);
             case NOT_COMPARED ->
                 LOG.warn(
                         "group {}: the replicas on {} were not compared",

@@ -90,6 +90,7 @@ public final class BootstrapFiles {
                 + "the other nodes as they are: stop this node, move " + data
                 + " aside (it holds only what was written here since), list the current members under "
                 + "'regions', set 'initial-cluster-state: existing', start the node, and follow what "
-                + "/readyz says. If the cluster was rebuilt on purpose, see 'Two incarnations' in " + "docs/members.md";
+                + "/readyz says. If the cluster was rebuilt on purpose, see 'Two incarnations' in "
+                + "docs/operations/members.md";
     }
 }

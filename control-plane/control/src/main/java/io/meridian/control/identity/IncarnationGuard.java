@@ -36,7 +36,7 @@ public final class IncarnationGuard implements ClusterIdentity.RunningNode {
     private static final String REMEDY =
             "Delete nothing: either side may have the only copy of its data. Decide which side to keep. Stop "
                     + "the nodes of the other side, move their data directories aside, and start them with "
-                    + "'initial-cluster-state: existing': see 'Two incarnations' in docs/members.md.";
+                    + "'initial-cluster-state: existing': see 'Two incarnations' in docs/operations/members.md.";
 
     private final ControlConfig config;
     private final ClusterIdentity identity;
@@ -102,7 +102,7 @@ public final class IncarnationGuard implements ClusterIdentity.RunningNode {
     public void refused(Hello hello, String reason) {
         forgetSilentPeers();
         if (refusals.size() < PEERS_MAX || refusals.containsKey(hello.getFromNode())) {
-            refusals.put(hello.getFromNode(), new Refusal(reason, System.nanoTime()));
+            refusals.put(hello.getFromNode(), new Refusal(reason, store.clock().nanos()));
         }
         if (config.join().mayBootstrap() && mustStop(hello)) {
             // At once, because closing the ports takes time.
@@ -151,7 +151,7 @@ public final class IncarnationGuard implements ClusterIdentity.RunningNode {
     }
 
     private void forgetSilentPeers() {
-        refusals.values().removeIf(refusal -> System.nanoTime() - refusal.atNanos() > REPORTED_NANOS);
+        refusals.values().removeIf(refusal -> store.clock().nanos() - refusal.atNanos() > REPORTED_NANOS);
     }
 
     /** One finding for each node of another incarnation that keeps calling. */

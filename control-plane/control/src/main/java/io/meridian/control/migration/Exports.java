@@ -22,6 +22,8 @@ import io.meridian.router.route.Layouts;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.state.DatabaseWalk;
+import io.meridian.time.NodeClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashSet;
@@ -46,9 +48,14 @@ import org.slf4j.LoggerFactory;
  * header. {@code export} then summarizes the file.
  *
  * <p>The node writes no file itself: that would let any admin caller write to arbitrary paths.
+ *
+ * <p>Limit (imports): Log growth during an export | As for a lagging replica | The export is aborted
  */
 public final class Exports implements AutoCloseable {
-    /** The name of the operation that returns a chunk. */
+    /**
+     * Returns one chunk of an export in Base64, by its {@code piece} number, for {@code admin export}. The operation
+     * {@code export} itself only summarizes the run.
+     */
     public static final String CHUNK = "export-piece";
 
     /** Precedes a chunk's Base64, to distinguish it from a message. */
@@ -56,13 +63,11 @@ public final class Exports implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exports.class);
 
-    private static final String WITHOUT_QUEUE =
-            "the database's queue is not in the file: only a backup has its messages, schedules and workflows";
-
-    private static final String WITHOUT_TOPICS =
-            "the database's topics are not in the file: only a backup has their records and committed offsets";
-
     private static final int CHUNK_BYTES = 1 << 20;
+    /**
+     * Limit (imports): Exports, per node | One, with {CHUNKS_AHEAD} chunks of {CHUNK_BYTES} waiting up to
+     * {FETCH_SECONDS} to be fetched | The next export waits; an unfetched one is aborted
+     */
     private static final int CHUNKS_AHEAD = 4;
 
     /** An export is aborted if nothing is fetched for this long. */
@@ -81,6 +86,7 @@ public final class Exports implements AutoCloseable {
             .mapToLong(number -> view.numbered(number).size())
             .sum());
 
+    private final NodeClock clock;
     private final Store store;
     private final Supplier<Credentials> credentials;
     private final Layouts layouts;
@@ -89,6 +95,7 @@ public final class Exports implements AutoCloseable {
     private @Nullable Run last;
 
     public Exports(Store store, Supplier<Credentials> credentials, Layouts layouts) {
+        this.clock = store.clock();
         this.store = store;
         this.credentials = credentials;
         this.layouts = layouts;
@@ -194,7 +201,7 @@ public final class Exports implements AutoCloseable {
     private synchronized Optional<Run> findOrStart(
             String name, Database database, Layout layout, List<Replica> replicas) {
         if (last == null || (!last.name.equals(name) && last.isFinished())) {
-            last = new Run(name, database, layout, replicas);
+            last = new Run(name, database, layout, replicas, clock);
             last.thread.start();
         }
         return find(name);
@@ -230,6 +237,7 @@ public final class Exports implements AutoCloseable {
 
     /** One export. */
     private static final class Run {
+        private final NodeClock clock;
         final String name;
         final Thread thread = Thread.ofPlatform().daemon().name("export").unstarted(this::write);
 
@@ -238,14 +246,16 @@ public final class Exports implements AutoCloseable {
         private final List<Replica> replicas;
         private final BlockingQueue<Outcome> ahead = new ArrayBlockingQueue<>(CHUNKS_AHEAD);
         private volatile Outcome outcome = Outcome.inProgress("the file is being written");
-        private volatile long lastRequestNanos = System.nanoTime();
+        private volatile long lastRequestNanos;
         private volatile boolean isFetched;
 
         // The last chunk returned, and its number; guarded by the monitor.
         private Outcome lastChunk = Outcome.inProgress("");
         private long lastChunkNumber = -1;
 
-        Run(String name, Database database, Layout layout, List<Replica> replicas) {
+        Run(String name, Database database, Layout layout, List<Replica> replicas, NodeClock clock) {
+            this.clock = clock;
+            this.lastRequestNanos = clock.nanos();
             this.name = name;
             this.database = database;
             this.layout = layout;
@@ -255,7 +265,7 @@ public final class Exports implements AutoCloseable {
         /** Whether its thread has finished and the client has nothing left to fetch. */
         boolean isFinished() {
             return !thread.isAlive()
-                    && (isFetched || System.nanoTime() - lastRequestNanos > TimeUnit.SECONDS.toNanos(FETCH_SECONDS));
+                    && (isFetched || clock.nanos() - lastRequestNanos > TimeUnit.SECONDS.toNanos(FETCH_SECONDS));
         }
 
         /** Summarizes the file; this is the last request of an export. */
@@ -265,7 +275,7 @@ public final class Exports implements AutoCloseable {
         }
 
         synchronized Outcome chunk(long number) throws InterruptedException {
-            lastRequestNanos = System.nanoTime();
+            lastRequestNanos = clock.nanos();
             if (number == lastChunkNumber) {
                 return lastChunk;
             }
@@ -324,12 +334,7 @@ public final class Exports implements AutoCloseable {
                     });
                     libraries = indexes.isEmpty() ? cursor.libraries().size() : libraries;
                     indexes.add(cursor.index());
-                    if (cursor.hasQueue()) {
-                        omissions.add(WITHOUT_QUEUE);
-                    }
-                    if (cursor.topics() > 0) {
-                        omissions.add(WITHOUT_TOPICS);
-                    }
+                    omissions.addAll(cursor.exportWarnings());
                 }
             }
             Table file = new Table("database", "index", "keys", "libraries", "version");
@@ -352,41 +357,46 @@ public final class Exports implements AutoCloseable {
         }
 
         /** Waits until the replica has all writes acknowledged before this call; false on timeout. */
-        private static boolean awaitFresh(Replica replica) {
-            long startNanos = System.nanoTime();
+        private boolean awaitFresh(Replica replica) {
+            long startNanos = clock.nanos();
             long waitedMillis = 0;
             while (replica.stalenessMillis() > waitedMillis) {
                 if (waitedMillis > FRESH_MILLIS) {
                     return false;
                 }
                 pause();
-                waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                waitedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
             }
             return true;
         }
 
+        /** Waits for as long as the client keeps asking for chunks. */
         private DatabaseWalk awaitWalk(Replica replica) {
-            while (System.nanoTime() - lastRequestNanos < TimeUnit.SECONDS.toNanos(FETCH_SECONDS)) {
-                if (!replica.isServing()) {
-                    throw new IllegalStateException("this node's replica is not serving");
-                }
-                Optional<DatabaseWalk> walk = replica.walk(database.id());
-                if (walk.isPresent()) {
-                    return walk.get();
-                }
-                pause();
+            try {
+                return replica.awaitWalk(database.id(), Duration.ofNanos(Long.MAX_VALUE), () -> requireAwaited(replica))
+                        .orElseThrow();
+            } catch (InterruptedException _) {
+                throw stopping();
             }
-            throw new IllegalStateException(
-                    "this node was busy with a snapshot, a digest or another export for " + FETCH_SECONDS + " s");
+        }
+
+        private void requireAwaited(Replica replica) {
+            if (clock.nanos() - lastRequestNanos >= TimeUnit.SECONDS.toNanos(FETCH_SECONDS)) {
+                throw new IllegalStateException(
+                        "this node was busy with a snapshot, a digest or another export for " + FETCH_SECONDS + " s");
+            }
+            if (!replica.isServing()) {
+                throw new IllegalStateException("this node's replica is not serving");
+            }
         }
 
         /** Waits for queue space for a chunk; runs the check first, and repeatedly while waiting. */
         private void offer(Outcome chunk, Runnable check) {
-            long startNanos = System.nanoTime();
+            long startNanos = clock.nanos();
             try {
                 do {
                     check.run();
-                    if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(FETCH_SECONDS)) {
+                    if (clock.nanos() - startNanos > TimeUnit.SECONDS.toNanos(FETCH_SECONDS)) {
                         throw notFetched();
                     }
                 } while (!ahead.offer(chunk, CHECK_MILLIS, TimeUnit.MILLISECONDS));
@@ -395,9 +405,9 @@ public final class Exports implements AutoCloseable {
             }
         }
 
-        private static void pause() {
+        private void pause() {
             try {
-                Thread.sleep(PAUSE_MILLIS); // polls: a replica signals neither freshness nor the end of a snapshot
+                clock.sleep(PAUSE_MILLIS); // polls: a replica does not signal that it is fresh
             } catch (InterruptedException _) {
                 throw stopping();
             }

@@ -10,6 +10,7 @@ import io.meridian.engine.family.dump.RdbImport;
 import io.meridian.engine.family.dump.RdbImport.Contents;
 import io.meridian.engine.family.dump.ValueCheck;
 import io.meridian.store.files.FileErrors;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -36,13 +37,14 @@ public final class Import {
 
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private final NodeClock clock;
     private final Plan plan;
     private final Progress progress;
     private volatile boolean isFinishing;
 
     private final Table skipped = new Table("number", "key", "problem");
     private long skippedCount;
-    private long reportedNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
+    private long reportedNanos;
     // Read once, before anything is changed: both passes over the file must skip the same keys.
     private int groupLevel;
     private Optional<Bytes> keptLibraries = Optional.empty();
@@ -79,7 +81,9 @@ public final class Import {
         void report(String text, long done, long total);
     }
 
-    public Import(Plan plan, Progress progress) {
+    public Import(Plan plan, Progress progress, NodeClock clock) {
+        this.clock = clock;
+        this.reportedNanos = clock.nanos() - REPORT_INTERVAL_NANOS;
         this.plan = plan;
         this.progress = progress;
     }
@@ -114,14 +118,14 @@ public final class Import {
      */
     public Outcome ofRedis(RedisAddress address, Path folder, boolean isOnce) {
         return run(target -> {
-            try (RedisSource source = new RedisSource(address)) {
+            try (RedisSource source = new RedisSource(address, clock)) {
                 Contents contents = copy(source, folder, target);
                 if (plan.isDryRun()) {
                     return summary(contents);
                 }
                 progress.report("following " + source + (isOnce ? "" : "; Ctrl-C or SIGTERM starts the cutover"), 0, 0);
                 ReplicationStream followed = new ReplicationStream(
-                        source, target, contents.streamDatabase(), progress, () -> isOnce || isFinishing);
+                        source, target, contents.streamDatabase(), progress, () -> isOnce || isFinishing, clock);
                 following = followed;
                 followed.run();
                 target.finish();
@@ -165,7 +169,8 @@ public final class Import {
 
     private Outcome run(Function<ImportTarget, String> work) {
         Outcome outcome;
-        try (ImportTarget target = new ImportTarget(plan.nodes(), plan.timeout(), why -> progress.report(why, 0, 0))) {
+        try (ImportTarget target =
+                new ImportTarget(plan.nodes(), plan.timeout(), why -> progress.report(why, 0, 0), clock)) {
             try {
                 target.connect();
                 target.checkOneGroup();
@@ -283,8 +288,8 @@ public final class Import {
         if (isFinishing) {
             throw ImportException.interrupted();
         }
-        if (System.nanoTime() - reportedNanos > REPORT_INTERVAL_NANOS) {
-            reportedNanos = System.nanoTime();
+        if (clock.nanos() - reportedNanos > REPORT_INTERVAL_NANOS) {
+            reportedNanos = clock.nanos();
             progress.report(text, done, total);
         }
     }
@@ -306,9 +311,9 @@ public final class Import {
     }
 
     /** Pauses before a retry. */
-    static void pause(long millis) {
+    static void pause(long millis, NodeClock clock) {
         try {
-            Thread.sleep(millis); // polls: the other side does not signal when a retry can succeed
+            clock.sleep(millis); // polls: the other side does not signal when a retry can succeed
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw ImportException.interrupted();

@@ -10,6 +10,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.ImportBatch;
 import io.meridian.engine.family.dump.ImportCommands;
 import io.meridian.engine.family.stream.ProducerCommands;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.security.SecureRandom;
@@ -36,7 +37,12 @@ final class ImportTarget implements AutoCloseable {
     /** The maximum overhead of the command that wraps a batch. */
     private static final int COMMAND_BYTES = 64;
 
-    /** One command may use up to 1/N of the heap: up to four copies exist, with room to grow. */
+    /**
+     * Limit (imports): Value or command in the importing process | {@code limits.request-bytes}, and 1/{HEAP_PER_LINE}
+     * of its heap | A collection is sent in parts; anything else is reported and skipped
+     *
+     * <p>Up to four copies of a command exist, with room to grow.
+     */
     private static final int HEAP_PER_LINE = 8;
 
     private static final long PAUSE_MILLIS = 100;
@@ -49,6 +55,7 @@ final class ImportTarget implements AutoCloseable {
     private static final Pattern GROUP_LEVEL =
             Pattern.compile("(?s)database_groups:(\\S+)\\s.*?:name=\\1,\\S*?level=([0-9]{1,9})");
 
+    private final NodeClock clock;
     private final List<RedisAddress> nodes;
     private final Duration timeout;
     private final Consumer<String> waits;
@@ -57,7 +64,7 @@ final class ImportTarget implements AutoCloseable {
     private int node;
     private @Nullable RedisLink link;
     private int lineBytesMax;
-    private long sentNanos = System.nanoTime();
+    private long sentNanos;
 
     // The commands not yet confirmed by the group, and the offset of each.
     private final ByteWriter lines = new ByteWriter(BATCH_BYTES);
@@ -71,7 +78,9 @@ final class ImportTarget implements AutoCloseable {
      * @param timeout how long one command is retried
      * @param waits receives the reason for each retry
      */
-    ImportTarget(List<RedisAddress> nodes, Duration timeout, Consumer<String> waits) {
+    ImportTarget(List<RedisAddress> nodes, Duration timeout, Consumer<String> waits, NodeClock clock) {
+        this.clock = clock;
+        this.sentNanos = clock.nanos();
         this.nodes = nodes;
         this.timeout = timeout;
         this.waits = waits;
@@ -226,7 +235,7 @@ final class ImportTarget implements AutoCloseable {
     }
 
     private Reply send(Bytes some) {
-        sentNanos = System.nanoTime();
+        sentNanos = clock.nanos();
         List<Bytes> command = new ArrayList<>(RedisLink.args("MERIDIAN", "IMPORT", id, Long.toString(applied)));
         command.add(some);
         return checkForLoss(call(command));
@@ -251,7 +260,7 @@ final class ImportTarget implements AutoCloseable {
 
     /** Sends an occasional heartbeat while there is nothing to import, so that the group keeps the import open. */
     void keepAlive() {
-        if (System.nanoTime() - sentNanos > HEARTBEAT_NANOS) {
+        if (clock.nanos() - sentNanos > HEARTBEAT_NANOS) {
             requireCount(send(Bytes.EMPTY), "the import");
         }
     }
@@ -280,7 +289,7 @@ final class ImportTarget implements AutoCloseable {
 
     /** Retries a command until it gets a reply that is not a transient error. */
     private Reply call(List<Bytes> command) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = clock.nanos() + timeout.toNanos();
         while (true) {
             String problem;
             try {
@@ -292,14 +301,14 @@ final class ImportTarget implements AutoCloseable {
             } catch (IOException failed) {
                 problem = nodes.get(node) + ": " + RedisLink.reasonOf(failed);
             }
-            if (System.nanoTime() - deadlineNanos > 0) {
+            if (clock.nanos() - deadlineNanos > 0) {
                 throw ImportException.unavailable(
                         "the cluster has accepted nothing for " + timeout.toSeconds() + " s: " + problem);
             }
             waits.accept("waiting for the cluster: " + problem);
             close();
             node = (node + 1) % nodes.size();
-            Import.pause(PAUSE_MILLIS);
+            Import.pause(PAUSE_MILLIS, clock);
         }
     }
 

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.ImportBatch;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.SocketTimeoutException;
@@ -39,6 +40,7 @@ final class RedisSource implements AutoCloseable {
     private static final Pattern REPLICATION_ID = Pattern.compile("(?m)^master_replid:(\\w+)$");
     private static final Pattern OFFSET = Pattern.compile("(?m)^master_repl_offset:([0-9]{1,18})$");
 
+    private final NodeClock clock;
     private final RedisAddress address;
     private final ScheduledExecutorService acknowledging = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("import-ack").factory());
@@ -59,7 +61,8 @@ final class RedisSource implements AutoCloseable {
         void received(long bytes, long total);
     }
 
-    RedisSource(RedisAddress address) {
+    RedisSource(RedisAddress address, NodeClock clock) {
+        this.clock = clock;
         this.address = address;
     }
 
@@ -205,8 +208,8 @@ final class RedisSource implements AutoCloseable {
         RedisLink from = link();
         if (!from.awaitInput(POLL_MILLIS)) {
             if (silentSinceNanos == null) {
-                silentSinceNanos = System.nanoTime();
-            } else if (System.nanoTime() - silentSinceNanos > TIMEOUT.toNanos()) {
+                silentSinceNanos = clock.nanos();
+            } else if (clock.nanos() - silentSinceNanos > TIMEOUT.toNanos()) {
                 throw new SocketTimeoutException("it has sent nothing for " + TIMEOUT.toSeconds() + " s");
             }
             return List.of();

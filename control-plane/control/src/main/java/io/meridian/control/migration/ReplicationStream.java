@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.family.stream.ReplicatedStreamCommands;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ final class ReplicationStream {
     /** How long the source may be unreachable. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    private final NodeClock clock;
     private final RedisSource source;
     private final ImportTarget target;
     private final Import.Progress progress;
@@ -33,7 +35,7 @@ final class ReplicationStream {
     private final long begin;
     private long applied;
     private long end = Long.MAX_VALUE;
-    private long reportedNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
+    private long reportedNanos;
 
     /**
      * @param number the numbered database that is selected when the stream starts
@@ -44,7 +46,10 @@ final class ReplicationStream {
             ImportTarget target,
             int number,
             Import.Progress progress,
-            BooleanSupplier isSwitching) {
+            BooleanSupplier isSwitching,
+            NodeClock clock) {
+        this.clock = clock;
+        this.reportedNanos = clock.nanos() - REPORT_INTERVAL_NANOS;
         this.source = source;
         this.target = target;
         this.number = number;
@@ -93,7 +98,7 @@ final class ReplicationStream {
         if (isInTransaction) {
             return;
         }
-        boolean isDue = System.nanoTime() - reportedNanos > REPORT_INTERVAL_NANOS;
+        boolean isDue = clock.nanos() - reportedNanos > REPORT_INTERVAL_NANOS;
         if (isDue || target.isFull() || source.offset() >= end || !source.hasInput()) {
             flush();
         }
@@ -171,23 +176,23 @@ final class ReplicationStream {
         } catch (IOException failed) {
             progress.report("the lag is unknown: " + RedisLink.reasonOf(failed), 0, 0);
         }
-        reportedNanos = System.nanoTime();
+        reportedNanos = clock.nanos();
     }
 
     private void resume(IOException broken) {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        long deadlineNanos = clock.nanos() + TIMEOUT.toNanos();
         IOException last = broken;
         while (true) {
             progress.report("connecting to " + source + " again: " + RedisLink.reasonOf(last), 0, 0);
             // Also before the first attempt: a source may accept the connection and drop it again immediately.
-            Import.pause(PAUSE_MILLIS);
+            Import.pause(PAUSE_MILLIS, clock);
             try {
                 source.resume();
                 return;
             } catch (IOException failed) {
                 last = failed;
             }
-            if (isSwitching.getAsBoolean() || System.nanoTime() - deadlineNanos > 0) {
+            if (isSwitching.getAsBoolean() || clock.nanos() - deadlineNanos > 0) {
                 throw notConfirmed(last);
             }
         }

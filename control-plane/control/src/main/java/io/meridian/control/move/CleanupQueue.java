@@ -181,8 +181,10 @@ final class CleanupQueue {
 
     private static boolean serves(GroupStatus group, SettledDatabase database) {
         KeyOwnership ownership = group.ownerships().get(database.id());
+        // The source of a first move may have been restored to before its first step.
         return group.isServing()
-                && ownership != null
-                && !database.effective().assignsMoreTo(group.group(), ownership.next());
+                && (ownership == null
+                        ? database.effective().generation() == 0
+                        : !database.effective().assignsMoreTo(group.group(), ownership.next()));
     }
 }

@@ -44,7 +44,8 @@ final class GroupSteps {
     private long millisLeft() {
         return deadlineNanos.isEmpty()
                 ? Long.MAX_VALUE
-                : TimeUnit.NANOSECONDS.toMillis(deadlineNanos.getAsLong() - System.nanoTime());
+                : TimeUnit.NANOSECONDS.toMillis(
+                        deadlineNanos.getAsLong() - proposer.clock().nanos());
     }
 
     /** The group's key ownership after the last step. */

@@ -10,10 +10,24 @@ import java.util.function.LongSupplier;
 
 /** Copies the moving keys from the local replica of the source group into the target group's log. Not thread-safe. */
 final class KeyCopier implements AutoCloseable {
-    /** A chunk plus the command around it fits into one log entry. */
+    /**
+     * Limit (moves): Round of changes, which the new group applies at once while its other writes wait | The keys that
+     * changed since the last round, which is up to {MoveAttempt.SEGMENT_ROUND_MILLIS} earlier plus the time to send
+     * that one and hear from the regions. At most a sixteenth of the heap besides its largest key. It is sent in
+     * entries of {CHUNK_BYTES}, and must fit into the new group's free memory, the last one also into
+     * {@code --pause-ms} | Above the heap's share the copy restarts. Otherwise the move is aborted
+     *
+     * <p>A chunk plus the command around it fits into one log entry.
+     */
     private static final int CHUNK_BYTES = 240 << 10;
 
-    /** After a pass of at most this many heap bytes, few enough keys have changed for the first round. */
+    /**
+     * Limit (moves): Changes during the initial scan | Sent ahead of the first round in batches of about
+     * {OutboundKeys.BATCH_BYTES}, in passes, until a pass has at most {SHORT_PASS_BYTES} or shrinks by less than a
+     * quarter | The rest is the first round
+     *
+     * <p>After a pass of at most this many heap bytes, few enough keys have changed for the first round.
+     */
     private static final long SHORT_PASS_BYTES = 4 << 20;
 
     private final MoveSourceReplica source;

@@ -24,6 +24,7 @@ import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.engine.segment.SegmentReader.Range;
 import io.meridian.engine.topic.RecordDivergence;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.topic.saved.OldEpochs;
 import io.meridian.metadata.GroupId;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.router.route.Layouts;
@@ -168,9 +169,11 @@ record MissedSwitch(
      * Kafka clients have seen the epoch of this group's failover, and would ignore a lower one.
      */
     private void reportDivergence(Replica replica, Partition partition) throws InterruptedException {
-        OldEpochs epochs;
+        OldEpochs epochs = new OldEpochs();
         try (DatabaseWalk walk = beginWalk(replica, partition)) {
-            epochs = new OldEpochs(walk);
+            while (walk.take()) {
+                walk.cursor().visitHidden(epochs);
+            }
         } catch (IllegalStateException interrupted) {
             throw MoveException.retryable(
                     "the leader epochs of group " + partition.group() + " were not read: " + interrupted.getMessage());

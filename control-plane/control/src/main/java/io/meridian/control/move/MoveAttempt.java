@@ -8,6 +8,7 @@ import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.MoveRecord;
 import io.meridian.router.route.InternalProposer;
@@ -15,6 +16,9 @@ import io.meridian.store.NodeAgreedClock;
 import io.meridian.store.Replica;
 import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.state.MoveSourceReplica;
+import io.meridian.time.NodeClock;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -61,6 +65,7 @@ final class MoveAttempt {
     /** Each replica of the target holds a round twice while it applies it, encoded and decoded. */
     private static final long ROUND_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
+    private final NodeClock clock;
     private final MoveRecord move;
     private final Layout from;
     private final Layout to;
@@ -72,6 +77,7 @@ final class MoveAttempt {
     private OptionalLong lastRoundNanos = OptionalLong.empty();
 
     MoveAttempt(MoveRecord move, InternalProposer proposer, MoveCoordinator moves) {
+        this.clock = proposer.clock();
         this.move = move;
         this.from = Topology.layoutOf(move.getFrom());
         this.to = Topology.layoutOf(move.getTo());
@@ -94,7 +100,7 @@ final class MoveAttempt {
         }
         if (hasOpened()) {
             Layout opened = targetSteps.ownership().layout();
-            if (moves.isMissedMove(move.getDatabase(), opened)) {
+            if (moves.isMissedMove(move.getDatabase(), opened) && !(isSourceHeld() && isLastMove())) {
                 // The source may have served since. Ending the move lets MissedMove decide.
                 throw MoveException.fatal("a failover has lost the switch to group " + move.getTarget());
             }
@@ -121,6 +127,21 @@ final class MoveAttempt {
             LateFence.set(targetSteps, from, moves);
         }
         return released(from);
+    }
+
+    /** Whether the source has served no client since its failover. */
+    boolean isSourceHeld() {
+        return moves.currentMove().equals(Optional.of(move))
+                && moves.topology().holdsSource(move.getDatabase(), move.getSource());
+    }
+
+    private boolean isLastMove() {
+        return targetSteps.ownership().next().generation() == to.generation();
+    }
+
+    /** Lets a held source serve again. Call it only if {@link #settle} has returned the old layout. */
+    void restart() {
+        moves.restart(move, sourceSteps.entry());
     }
 
     private void requireUncontested(KeyOwnership ownership) {
@@ -261,12 +282,23 @@ final class MoveAttempt {
                 awaitSegments(keys, target, copy, repair);
             }
             Set<String> nodes = awaitCopy(copy, total);
+            requireAnnounced();
             moves.progress("copying keys that changed in the meantime", total, total + 1);
             catchUp(copy);
             if (Math.abs(requireClocksAgree(source, target) - apartMillis) > CLOCK_OFFSET_MILLIS_MAX) {
                 throw MoveException.retryable("a clock has jumped");
             }
             return switchOver(source, target, copy, nodes);
+        }
+    }
+
+    /**
+     * Whichever region survives a failover then knows to hold the source. An operator may move keys during an outage.
+     */
+    private void requireAnnounced() {
+        Set<String> unaware = move.getIsAutomatic() ? moves.regionsWithout(move) : Set.of();
+        if (!unaware.isEmpty()) {
+            throw MoveException.retryable("these regions have yet to record the move: " + unaware);
         }
     }
 
@@ -284,7 +316,7 @@ final class MoveAttempt {
      */
     private void awaitSegments(MoveSourceReplica keys, Replica target, KeyCopier copy, NodeRepair repair)
             throws InterruptedException {
-        long roundNanos = System.nanoTime();
+        long roundNanos = clock.nanos();
         while (true) {
             long total = keys.topics(move.getDatabase()).diskBytes();
             if (total == 0) {
@@ -303,11 +335,11 @@ final class MoveAttempt {
                     "copying the records of topics: " + segments.shortfall(),
                     total - segments.missingBytes(total),
                     total + 1);
-            Thread.sleep(SEGMENT_POLL_MILLIS); // other nodes do not signal the end of a repair
+            clock.sleep(SEGMENT_POLL_MILLIS); // other nodes do not signal the end of a repair
             check(target, 0);
             if (millisSince(roundNanos) > SEGMENT_ROUND_MILLIS || copy.isFallingBehind()) {
                 copy.copyChanges();
-                roundNanos = System.nanoTime();
+                roundNanos = clock.nanos();
             }
         }
     }
@@ -325,7 +357,7 @@ final class MoveAttempt {
             }
             moves.progress("waiting until these regions have the copy: " + behind, total, total + 1);
             copy.copyChanges();
-            Thread.sleep(BEHIND_MILLIS); // avoids spinning if a node refuses immediately
+            clock.sleep(BEHIND_MILLIS); // avoids spinning if a node refuses immediately
         }
     }
 
@@ -343,8 +375,8 @@ final class MoveAttempt {
         requireMemory(target, bytes);
     }
 
-    private static long millisSince(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    private long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - nanos);
     }
 
     private static void requireMemory(Replica target, long bytes) {
@@ -363,7 +395,10 @@ final class MoveAttempt {
         int database = move.getDatabase();
         if (to.isSplit()
                 && !from.isSplit()
-                && source.read(database, 0, keys -> keys.topics().hasChangeFeeds(database) ? Reply.ONE : Reply.ZERO)
+                && source.read(
+                                database,
+                                0,
+                                keys -> keys.part(GroupTopics.class).hasChangeFeeds(database) ? Reply.ONE : Reply.ZERO)
                         .equals(Reply.ONE)) {
             throw MoveException.fatal(
                     "a change feed needs all keys in one group: see TOPIC.FEED LIST and TOPIC.FEED DEL");
@@ -398,7 +433,7 @@ final class MoveAttempt {
     /** Copies changed keys in rounds, until a round takes a small enough part of the pause. */
     private void catchUp(KeyCopier copy) {
         for (int round = 1; ; round++) {
-            long startNanos = System.nanoTime();
+            long startNanos = clock.nanos();
             copy.copyChanges();
             long millis = millisSince(startNanos);
             if (millis <= move.getPauseMillis() / (round > ROUNDS_STRICT ? 2 : 10)) {
@@ -419,7 +454,7 @@ final class MoveAttempt {
                     "the leader of " + move.getTarget() + " is lagging in group " + move.getSource());
         }
 
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanos();
         moves.hold(move, from, nodes);
         KeyOwnership before = sourceSteps.ownership();
         // Includes the target's epoch, for requireSameTarget.
@@ -446,7 +481,7 @@ final class MoveAttempt {
     private void leaveAndCopyRest(Layout leaving, Replica source, Replica target, KeyCopier copy)
             throws InterruptedException {
         long limitMillis = (long) move.getPauseMillis() + MoveCoordinator.HOLD_GRACE_MILLIS;
-        deadline(OptionalLong.of(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis)));
+        deadline(OptionalLong.of(clock.nanos() + TimeUnit.MILLISECONDS.toNanos(limitMillis)));
         try {
             sourceSteps.propose(Step.LEAVE, leaving);
             long leftMicros = source.agreedClockMicros();
@@ -457,7 +492,7 @@ final class MoveAttempt {
             // Checked again now that the source accepts no writes to these keys: its feature level may have risen.
             requireLevel(source, target);
             requireNoChangeFeed(source);
-            lastRoundNanos = OptionalLong.of(System.nanoTime());
+            lastRoundNanos = OptionalLong.of(clock.nanos());
             Layout.Fence beforeRound = targetSteps.entry();
             copy.copyChanges();
             if (targetSteps.entry().equals(beforeRound)) {
@@ -465,8 +500,9 @@ final class MoveAttempt {
                 targetSteps.confirm();
             }
             // A key that was seen as expired must not reappear in a group whose clock is slightly behind.
-            TimeUnit.MICROSECONDS.sleep(
-                    Math.min(leftMicros - target.agreedClockMicros(), CLOCK_OFFSET_MILLIS_MAX * 1_000));
+            clock.sleep(Duration.of(
+                    Math.min(leftMicros - target.agreedClockMicros(), CLOCK_OFFSET_MILLIS_MAX * 1_000),
+                    ChronoUnit.MICROS));
         } finally {
             deadline(OptionalLong.empty());
         }
@@ -497,7 +533,7 @@ final class MoveAttempt {
                     return;
                 }
                 moves.progress("returning the keys to their old group: " + unanswered.reason(), 0, 0);
-                Thread.sleep(BEHIND_MILLIS); // avoids spinning if this node has no route to the source
+                clock.sleep(BEHIND_MILLIS); // avoids spinning if this node has no route to the source
             }
         }
     }

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
  * How far the replicas of a move's target have fetched the segments of a database's topics. Only the rows that name the
  * segments pass through the target's log; each replica then fetches the files like any that it lacks.
  *
- * @param index an entry of the target that follows the rows in question
+ * @param entry an entry of the target that follows the rows in question
  */
-record MovedSegments(List<String> voters, SegmentCopies copies, long index) {
+record MovedSegments(List<String> voters, SegmentCopies copies, Layout.Fence entry) {
     /** Asks the voters of an entry's group, and some more nodes. Blocks for a few seconds at most. */
     static MovedSegments ask(
             NodeRepair repair, MoveCoordinator moves, int database, Layout.Fence entry, Collection<String> others) {
@@ -33,12 +33,12 @@ record MovedSegments(List<String> voters, SegmentCopies copies, long index) {
         nodes.addAll(others);
         SegmentCopies copies = repair.copies(entry.group(), entry.epoch(), OptionalInt.of(database), nodes)
                 .join();
-        return new MovedSegments(voters, copies, entry.index());
+        return new MovedSegments(voters, copies, entry);
     }
 
     /** The nodes that lack no segment. */
     Set<String> complete() {
-        return copies.completeAt(index);
+        return copies.completeAt(entry.index());
     }
 
     boolean isOnMajority() {

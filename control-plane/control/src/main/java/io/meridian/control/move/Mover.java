@@ -2,7 +2,9 @@
 package io.meridian.control.move;
 
 import com.google.protobuf.ByteString;
+import io.meridian.control.common.Attempts;
 import io.meridian.control.common.LeaderTasks;
+import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.doctor.Finding;
 import io.meridian.control.move.CleanupQueue.Partition;
@@ -19,6 +21,8 @@ import io.meridian.router.route.InternalProposer;
 import io.meridian.router.route.Layouts;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import io.meridian.time.NodeClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,12 +43,16 @@ import org.slf4j.LoggerFactory;
  * thread only while it works. Thread-safe.
  */
 public final class Mover implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
-
-    /** A move is aborted after this many attempts by one leader. */
+    /**
+     * Limit (moves): Catch-up rounds; attempts by one leader | {MoveAttempt.ROUNDS_MAX}; {ATTEMPTS_MAX} | The move is
+     * aborted
+     */
     private static final int ATTEMPTS_MAX = 5;
 
-    private static final long RETRY_MILLIS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
+
+    private static final RetryPolicy RETRIES =
+            RetryPolicy.every(Duration.ofMillis(500)).givenUpAfter(ATTEMPTS_MAX);
 
     /** How many scans follow a change: the router adopts a layout up to a tick after the groups show it. */
     private static final int SCANS_PER_CHANGE = 3;
@@ -54,6 +62,7 @@ public final class Mover implements AutoCloseable {
     /** The pause after old keys had to be retained: each check queries all nodes and may take seconds. */
     private static final long RETAINED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    private final NodeClock clock;
     private final Catalog catalog;
     private final Store store;
     private final Router router;
@@ -63,8 +72,8 @@ public final class Mover implements AutoCloseable {
     private final OldKeys oldKeys;
     private final MissedSwitch missedSwitch;
     private final MissedMove missedMove;
-    private volatile long retainedNanos = System.nanoTime() - RETAINED_PAUSE_NANOS;
-    private final LeaderTasks tasks = new LeaderTasks();
+    private volatile long retainedNanos;
+    private final LeaderTasks tasks;
 
     /** Guarded by the monitor. */
     private final CleanupQueue cleanupQueue = new CleanupQueue();
@@ -79,6 +88,9 @@ public final class Mover implements AutoCloseable {
     private record ScanInput(long topologyVersion, long catalogChanges, List<CleanupQueue.GroupStatus> groups) {}
 
     public Mover(Store store, Router router, MoveCoordinator moves) {
+        this.clock = router.clock();
+        this.tasks = new LeaderTasks(clock);
+        this.retainedNanos = clock.nanos() - RETAINED_PAUSE_NANOS;
         this.catalog = router.catalog();
         this.store = store;
         this.router = router;
@@ -112,9 +124,7 @@ public final class Mover implements AutoCloseable {
         }
         scansLeft--;
         Optional<CleanupQueue.Assignment> assignment = cleanupQueue.next(
-                settledDatabases(input.groups()),
-                input.groups(),
-                System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
+                settledDatabases(input.groups()), input.groups(), clock.nanos() - retainedNanos < RETAINED_PAUSE_NANOS);
         errors.keySet().removeIf(partition -> !cleanupQueue.hasWork(partition));
         oldKeys.retainOnly(cleanupQueue::hasWork);
         assignment.ifPresent(now -> start(now.partition(), _ -> cleanUp(now.partition(), now.cleanup())));
@@ -196,7 +206,7 @@ public final class Mover implements AutoCloseable {
     /** Retries the move that started at this topology version until it ends or this node loses the leadership. */
     private void execute(long since, LeaderTasks.Tenure tenure) throws InterruptedException {
         String failure = "";
-        int attempts = 0;
+        Attempts attempts = new Attempts(RETRIES, clock);
         Optional<Layout> effective = Optional.empty();
         for (MoveRecord move = moves.currentMove().orElse(null);
                 tenure.isHeld() && move != null && move.getSince() == since;
@@ -212,13 +222,14 @@ public final class Mover implements AutoCloseable {
             } catch (MoveException moveFailure) {
                 log(partitionOf(move), moveFailure);
                 moves.progress("retrying: " + moveFailure.reason(), 0, 0);
-                if (failure.isEmpty() && (moveFailure.isFatal() || ++attempts == ATTEMPTS_MAX)) {
+                attempts.fail(moveFailure.reason());
+                if (failure.isEmpty() && (moveFailure.isFatal() || attempts.isExhausted())) {
                     failure = moveFailure.reason();
                 }
             }
             // Also if the end of the move was not committed. Nothing signals that a leader is back or a replica has
             // caught up.
-            Thread.sleep(RETRY_MILLIS);
+            attempts.pause();
         }
     }
 
@@ -250,6 +261,10 @@ public final class Mover implements AutoCloseable {
             return Optional.empty();
         }
         if (effective.generation() == from.generation() && failure.isEmpty() && !move.getIsCancelled()) {
+            if (attempt.isSourceHeld()) {
+                attempt.restart();
+                return Optional.empty();
+            }
             if (!attempt.withOldKeys().isEmpty()) {
                 return releaseForMove(move, attempt.withOldKeys()) ? attempt(move, failure) : Optional.empty();
             }
@@ -371,7 +386,7 @@ public final class Mover implements AutoCloseable {
                 if (release(partition, effective)) {
                     adoptAndSweep(partition, effective);
                 } else {
-                    retainedNanos = System.nanoTime();
+                    retainedNanos = clock.nanos();
                 }
             }
             case CleanupQueue.Unfenced(Layout effective) -> fence(partition, effective);

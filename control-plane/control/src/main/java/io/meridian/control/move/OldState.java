@@ -6,13 +6,21 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.queue.QueuePart;
+import io.meridian.engine.queue.inspect.OldMessages;
 import io.meridian.engine.rdb.RdbFile;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.saved.OldRecords;
 import io.meridian.store.log.Folders;
 import io.meridian.store.lost.LostFolder;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,6 +28,8 @@ import java.util.function.Supplier;
 /**
  * Exports a group's old copy of a database to a folder of lost writes. If the log lacks some of those writes, only this
  * state still reflects them. Each method throws IllegalStateException if its walk fails.
+ *
+ * <p>Each service has a format of its own. {@code StateTableTest} lists what is exported of each part.
  *
  * @param walks starts an iteration over the database
  */
@@ -43,7 +53,7 @@ public record OldState(Path folder, int database, Supplier<Walk> walks) {
         void read(Segment segment, Sink each) throws IOException;
     }
 
-    /** Receives one batch. */
+    /** Receives one batch or line. */
     public interface Sink {
         void accept(Bytes batch) throws IOException;
     }
@@ -55,20 +65,54 @@ public record OldState(Path folder, int database, Supplier<Walk> walks) {
     /** Lists the messages of the queue, if there is one: an RDB file has no place for them. */
     public void saveMessages() throws IOException {
         try (Walk walk = walks.get()) {
-            if (walk.cursor().hasQueue()) {
-                var _ = OldMessages.save(walk, file("-old-messages.jsonl"));
+            if (walk.cursor().hasRowsOf(QueuePart.class)) {
+                writeLines(file("-old-messages.jsonl"), out -> {
+                    while (walk.take()) {
+                        List<Bytes> lines = new ArrayList<>();
+                        walk.cursor()
+                                .visitHidden((key, value) ->
+                                        OldMessages.jsonOf(key, value).ifPresent(lines::add));
+                        for (Bytes line : lines) {
+                            out.accept(line);
+                        }
+                    }
+                });
             }
         }
     }
 
     /** Lists the records of the segments that were created since a time, if there are any. */
     public void saveRecords(long sinceMillis, Batches source) throws IOException {
-        OldRecords records;
+        OldRecords records = new OldRecords();
         try (Walk walk = walks.get()) {
-            records = new OldRecords(walk, sinceMillis);
+            while (walk.take()) {
+                walk.cursor().visitHidden(records);
+            }
         }
-        if (!records.isEmpty()) {
-            records.save(source, file("-old-records.jsonl"));
+        List<OldRecords.Found> segments = records.since(sinceMillis);
+        if (!segments.isEmpty()) {
+            writeLines(file("-old-records.jsonl"), out -> {
+                for (OldRecords.Found found : segments) {
+                    source.read(found.segment(), batch -> out.accept(found.jsonOf(batch)));
+                }
+            });
+        }
+    }
+
+    private interface Lines {
+        void writeTo(Sink out) throws IOException;
+    }
+
+    /** Writes and syncs a file. */
+    private static void writeLines(Path path, Lines lines) throws IOException {
+        try (FileOutputStream file = new FileOutputStream(path.toFile())) {
+            OutputStream out = new BufferedOutputStream(file);
+            lines.writeTo(line -> {
+                out.write(line.array(), line.offset(), line.length());
+                out.write('\n');
+            });
+            out.flush();
+            file.getFD().sync();
         }
     }
 

@@ -7,18 +7,22 @@ import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.router.Router;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.store.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
-/** The operations with which an operator accepts data loss, or its risk, after a move; see docs/moves.md. */
+/** The operations with which an operator accepts data loss, or its risk, after a move; see docs/operations/moves.md. */
 public record RecoveryOperations(Catalog catalog, Store store, Router router, MoveCoordinator moves) {
     private interface OfDatabase {
         Outcome execute(Database database, boolean isDryRun) throws InterruptedException;
@@ -86,15 +90,34 @@ public record RecoveryOperations(Catalog catalog, Store store, Router router, Mo
         List<String> lines = resumeContested(database, known, proposer, isDryRun);
         if (lines.isEmpty()) {
             Fallback fallback = Fallback.plan(database, known, proposer, moves);
-            lines = fallback.describe();
+            lines = new ArrayList<>(fallback.describe());
             if (lines.isEmpty()) {
                 return Outcome.done("all keys of database " + database.name() + " are served");
+            }
+            if (fallback.ownerships().isEmpty()) {
+                Group substitute = substituteFor(GroupId.parse(known.main()));
+                if (!isDryRun) {
+                    // The group's leader would otherwise take this step in the middle of the fallback.
+                    new GroupSteps(proposer, substitute.id().toString(), database.id()).propose(Step.ADOPT, known);
+                }
+                fallback = Fallback.plan(database, known, Set.of(substitute.id().toString()), proposer, moves);
+                lines.add("the cluster has none of its groups, so it continues in group " + substitute.id()
+                        + ", with replicas in " + moves.topology().regionsOf(substitute));
             }
             if (!isDryRun) {
                 fallback.execute(true);
             }
         }
         return Outcome.done(String.join("\n", lines) + (isDryRun ? "\nnothing was changed" : "\ndone"));
+    }
+
+    /** A group that any database may share, preferably in the same region. */
+    private Group substituteFor(GroupId missing) {
+        return moves.topology().groups().stream()
+                .filter(group ->
+                        !group.tenancy().getIsOnDemand() && group.home().equals(missing.home()))
+                .findFirst()
+                .orElse(moves.topology().metadataGroup());
     }
 
     /** Lets restored groups serve a database without waiting for their contenders; returns a line for each. */

@@ -70,11 +70,7 @@ public final class SurvivingCopies {
             throw new IOException(
                     undecided + "no group serves " + copies.gaps().getFirst().keys());
         }
-        return decide(
-                lost,
-                copies.layout(),
-                ownerships,
-                fence -> moves.topology().lastKeptUpTo(fence).orElse(-1) < fence.index());
+        return decide(lost, copies.layout(), ownerships, moves.topology()::mayHaveLost);
     }
 
     /**

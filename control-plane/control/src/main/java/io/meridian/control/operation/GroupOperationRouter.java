@@ -30,7 +30,6 @@ import java.util.stream.Stream;
  * work, and the results are merged. Below feature level 3 the outcome only names those nodes. Thread-safe.
  */
 public final class GroupOperationRouter {
-    private static final String RUN = "run";
     private static final String GROUP = "group";
     private static final long CALL_MILLIS = 15_000;
     private static final long POLL_MILLIS = 100;
@@ -84,7 +83,7 @@ public final class GroupOperationRouter {
                 return merge(Stream.concat(hasOwn ? Stream.of(operation.execute(request)) : Stream.empty(), planned)
                         .toList());
             }
-            String run = request.required(RUN);
+            String run = request.required(Operation.Request.RUN);
             Optional<Poll> first = hasOwn ? Optional.of(() -> operation.execute(request)) : Optional.empty();
             return runs.poll(run, () -> start(name, run, first, others));
         };
@@ -124,12 +123,11 @@ public final class GroupOperationRouter {
         return () -> Objects.requireNonNull(latest.get());
     }
 
-    private static Outcome await(Poll poll, Consumer<Outcome> progress)
-            throws InterruptedException, ExecutionException {
+    private Outcome await(Poll poll, Consumer<Outcome> progress) throws InterruptedException, ExecutionException {
         Outcome outcome = poll.next();
         while (outcome.state() == State.UNDER_WAY) {
             progress.accept(outcome);
-            Thread.sleep(POLL_MILLIS); // operations report their end only when they are polled
+            router.clock().sleep(POLL_MILLIS); // operations report their end only when they are polled
             outcome = poll.next();
         }
         return outcome;
@@ -176,8 +174,8 @@ public final class GroupOperationRouter {
         if (!router.hasReplica(request.getGroup())) {
             return OutcomeCodec.encode(Outcome.refused("it has no replica"));
         }
-        return OutcomeCodec.encode(operation.execute(
-                new Operation.Request(Map.of(RUN, List.of(request.getRun()), GROUP, List.of(request.getGroup())))));
+        return OutcomeCodec.encode(operation.execute(new Operation.Request(
+                Map.of(Operation.Request.RUN, List.of(request.getRun()), GROUP, List.of(request.getGroup())))));
     }
 
     private static Outcome merge(List<Outcome> parts) {

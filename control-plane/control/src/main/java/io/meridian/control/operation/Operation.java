@@ -23,7 +23,7 @@ public interface Operation {
     enum Role {
         /** Read-only operations. */
         READ,
-        /** Routine operations that can neither lose nor reveal data. */
+        /** Also routine operations, which can neither lose nor reveal data. */
         OPERATE,
         /** All operations. */
         ADMIN;
@@ -45,13 +45,20 @@ public interface Operation {
      * @param role the caller's; at least the role that the operation was registered with
      */
     record Request(Map<String, List<String>> parameters, Role role) {
-        /** The parameter that selects JSON output instead of text. */
+        /**
+         * Selects JSON instead of text: an object with {@code state}, {@code message} and, for a table, {@code rows}.
+         * Every operation takes it.
+         */
         public static final String JSON = "json";
 
         /** The parameter that numbers the chunks of a long response. The audit log records all chunks as one action. */
         public static final String CHUNK = "piece";
-        /** The parameter that requests a preview; every operation that changes something honors it. */
+
+        /** Only shows what would be done, but needs the same role. Every operation that changes something honors it. */
         public static final String DRY_RUN = "dry-run";
+
+        /** A new id for each operation, such as a UUID, by which the cluster recognizes a repeated request. */
+        public static final String RUN = "run";
 
         /** A request from a caller with the admin role. */
         public Request(Map<String, List<String>> parameters) {

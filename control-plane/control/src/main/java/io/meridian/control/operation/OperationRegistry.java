@@ -2,6 +2,7 @@
 package io.meridian.control.operation;
 
 import io.meridian.router.audit.Audit;
+import io.meridian.time.NodeClock;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,13 +18,13 @@ public final class OperationRegistry {
     public record Registration(Operation.Role role, Operation operation) {}
 
     /** A registry without an audit log. */
-    public OperationRegistry(Operators operators) {
-        this(operators, Audit.NONE);
+    public OperationRegistry(Operators operators, NodeClock clock) {
+        this(operators, Audit.NONE, clock);
     }
 
-    public OperationRegistry(Operators operators, Audit audit) {
+    public OperationRegistry(Operators operators, Audit audit, NodeClock clock) {
         this.operators = operators;
-        this.audit = new OperationAudit(audit, System::nanoTime);
+        this.audit = new OperationAudit(audit, clock::nanos);
     }
 
     /**

@@ -22,13 +22,31 @@ public record Outcome(State state, String message, Optional<Table> table, long d
     /** Whether an operation is still running, and how it finished. */
     public enum State {
         /** Rejected or aborted. Nothing was changed, unless the message says that the operation stopped partway. */
-        REFUSED,
-        UNDER_WAY,
-        DONE,
+        REFUSED(409),
+        /** In progress: repeat the request. The header {@code Meridian-Progress} may give {@code done/total}. */
+        UNDER_WAY(202),
+        /** Finished with success. */
+        DONE(200),
         /** Finished, but some parts could not be checked or carried out. */
-        INCOMPLETE,
+        INCOMPLETE(424),
         /** Finished, and the check found a problem. */
-        FAILED
+        FAILED(422);
+
+        private final int httpStatus;
+
+        State(int httpStatus) {
+            this.httpStatus = httpStatus;
+        }
+
+        /** The status of the admin port's response. */
+        public int httpStatus() {
+            return httpStatus;
+        }
+
+        /** The name in a JSON response. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     public Outcome(State state, String message) {
@@ -66,7 +84,7 @@ public record Outcome(State state, String message, Optional<Table> table, long d
         StringWriter page = new StringWriter();
         try (JsonGenerator out = new JsonFactory().createGenerator(page)) {
             out.writeStartObject();
-            out.writeStringField("state", state.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+            out.writeStringField("state", state.word());
             out.writeStringField("message", message);
             if (table.isPresent()) {
                 out.writeFieldName("rows");

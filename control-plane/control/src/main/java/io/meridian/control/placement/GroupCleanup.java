@@ -2,6 +2,8 @@
 package io.meridian.control.placement;
 
 import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.common.Attempts;
+import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.engine.DatabaseIds;
@@ -9,7 +11,7 @@ import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
-import io.meridian.rpc.Backoff;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +36,9 @@ final class GroupCleanup {
     /** How long a group may take to bootstrap, and how long a removal may keep it closed. */
     private static final Duration UNFINISHED_TIMEOUT = Duration.ofSeconds(20);
     /** Each attempt asks all nodes. */
-    private static final Backoff RETRY = Backoff.exponential(Duration.ofSeconds(1), Duration.ofSeconds(15));
+    private static final RetryPolicy RETRIES = RetryPolicy.exponential(Duration.ofSeconds(1), Duration.ofSeconds(15));
 
+    private final NodeClock clock;
     private final Supplier<Topology> topology;
     private final DatabaseRecords records;
     private final GroupLoads loads;
@@ -43,7 +46,7 @@ final class GroupCleanup {
     private final GroupRemovals removals;
     private final Duration emptyTimeout;
     // These two are guarded by the monitor.
-    private final Map<Task, Timer> timers = new HashMap<>();
+    private final Map<Task, Attempts> timers = new HashMap<>();
     private long prunedVersion = -1;
     private final AtomicBoolean hasDeletions = new AtomicBoolean();
 
@@ -56,15 +59,15 @@ final class GroupCleanup {
     /** @param since tells groups of the same name apart */
     private record Task(GroupId group, long since, Action action) {}
 
-    private record Timer(long dueNanos, int attempts) {}
-
     GroupCleanup(
             Supplier<Topology> topology,
             DatabaseRecords records,
             GroupLoads loads,
             OnDemandGroups groups,
             GroupRemovals removals,
-            Duration emptyTimeout) {
+            Duration emptyTimeout,
+            NodeClock clock) {
+        this.clock = clock;
         this.topology = topology;
         this.records = records;
         this.loads = loads;
@@ -122,17 +125,16 @@ final class GroupCleanup {
                 delays.put(new Task(group.id(), since, Action.REMOVE), timeoutOf(group));
             }
         }
-        long nanos = System.nanoTime();
         timers.keySet().retainAll(delays.keySet());
         delays.forEach((task, delay) -> {
             // The delay becomes shorter once the group has started.
-            Timer timer = timers.computeIfAbsent(task, _ -> new Timer(nanos + delay.toNanos(), 0));
-            if (timer.attempts() == 0 && timer.dueNanos() - nanos > delay.toNanos()) {
-                timers.put(task, new Timer(nanos + delay.toNanos(), 0));
+            Attempts timer = timers.computeIfAbsent(task, _ -> new Attempts(RETRIES, clock, delay.toNanos()));
+            if (timer.failures() == 0) {
+                timer.expedite(delay.toNanos());
             }
         });
         return timers.entrySet().stream()
-                .filter(timer -> nanos - timer.getValue().dueNanos() >= 0)
+                .filter(timer -> timer.getValue().isDue())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -165,11 +167,12 @@ final class GroupCleanup {
         }
     }
 
+    /** An attempt counts as failed beforehand, because one that succeeds removes its task. */
     private synchronized void postpone(Task task) {
-        timers.computeIfPresent(
-                task,
-                (_, timer) ->
-                        new Timer(System.nanoTime() + RETRY.delayNanos(timer.attempts(), 0), timer.attempts() + 1));
+        Attempts timer = timers.get(task);
+        if (timer != null) {
+            timer.fail("");
+        }
     }
 
     private void pruneLayouts() {

@@ -12,6 +12,7 @@ import io.meridian.control.records.RecordStore;
 import io.meridian.router.Router;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ public final class PlacementController implements AutoCloseable {
     /** Each check of a move that may be stuck asks all nodes. */
     private static final long MOVE_CHECK_MILLIS = 1_000;
 
+    private final NodeClock clock;
     private final MetadataLoader loader;
     private final Store store;
     private final AutomaticChanges changes;
@@ -31,7 +33,7 @@ public final class PlacementController implements AutoCloseable {
     private final GroupCleanup cleanup;
     private final OnDemandGroups groups;
     private final FailoverReturn failoverReturn;
-    private final LeaderTasks tasks = new LeaderTasks();
+    private final LeaderTasks tasks;
     private volatile boolean isLeading;
 
     /** The components that it shares with the allocator and with operators' commands. */
@@ -46,6 +48,8 @@ public final class PlacementController implements AutoCloseable {
             RecordStore records,
             Parts parts,
             Duration emptyTimeout) {
+        this.clock = router.clock();
+        this.tasks = new LeaderTasks(clock);
         this.loader = loader;
         this.store = store;
         this.groups = parts.groups();
@@ -54,7 +58,13 @@ public final class PlacementController implements AutoCloseable {
         this.relocations = new Relocations(
                 loader::topology, databases, records, parts.locations(), parts.groups(), parts.loads(), changes);
         this.cleanup = new GroupCleanup(
-                loader::topology, databases.records(), parts.loads(), parts.groups(), parts.removals(), emptyTimeout);
+                loader::topology,
+                databases.records(),
+                parts.loads(),
+                parts.groups(),
+                parts.removals(),
+                emptyTimeout,
+                clock);
     }
 
     /** Starts pending work. Call about once a second; does not block. */
@@ -84,11 +94,11 @@ public final class PlacementController implements AutoCloseable {
         while (tenure.isHeld() && hasWork()) {
             if (changes.mayHaveStuckMove()) {
                 changes.endStuckMove();
-                Thread.sleep(MOVE_CHECK_MILLIS);
+                clock.sleep(MOVE_CHECK_MILLIS);
             }
             cleanup.step();
             relocations.step();
-            Thread.sleep(STEP_MILLIS); // polls for the end of the change in progress
+            clock.sleep(STEP_MILLIS); // polls for the end of the change in progress
         }
     }
 

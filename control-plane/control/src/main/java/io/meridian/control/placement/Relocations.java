@@ -2,7 +2,9 @@
 package io.meridian.control.placement;
 
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.common.Attempts;
 import io.meridian.control.common.ControlException;
+import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.control.doctor.Finding;
@@ -17,6 +19,7 @@ import io.meridian.proto.DatabaseRecord.Relocation;
 import io.meridian.proto.DatabaseRecord.State;
 import io.meridian.proto.PlacementRecord;
 import io.meridian.rpc.Backoff;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,13 +46,14 @@ final class Relocations {
     /** The pause between two changes, in which a waiting operator's command gets its turn. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-    private static final Backoff AFTER_REFUSAL = Backoff.exponential(Duration.ofSeconds(1), Duration.ofSeconds(30));
+    private static final RetryPolicy RETRIES = RetryPolicy.exponential(Duration.ofSeconds(1), Duration.ofSeconds(30))
+            .reportedAfter(3);
     /** A move that fails or is cancelled has copied keys, and may have paused clients. */
     private static final Backoff AFTER_FAILURE = Backoff.exponential(Duration.ofSeconds(15), Duration.ofMinutes(10));
 
-    private static final int REPORTED_FAILURES = 3;
     private static final int FINDINGS_MAX = 10;
 
+    private final NodeClock clock;
     private final Supplier<Topology> topology;
     private final ManagedDatabases databases;
     private final RecordStore store;
@@ -61,10 +65,9 @@ final class Relocations {
     private final SequencedMap<Integer, Request> queue = new LinkedHashMap<>();
     // The database whose change was started last, until its result has been checked.
     private volatile @Nullable Integer started;
-    private long busyNanos = System.nanoTime() - PAUSE_NANOS;
+    private long busyNanos;
 
-    /** @param problem why the last attempt failed; empty if none has */
-    private record Request(PlacementRecord placement, long dueNanos, int failures, String problem) {}
+    private record Request(PlacementRecord placement, Attempts attempts) {}
 
     Relocations(
             Supplier<Topology> topology,
@@ -74,6 +77,8 @@ final class Relocations {
             OnDemandGroups groups,
             GroupLoads loads,
             AutomaticChanges changes) {
+        this.clock = store.clock();
+        this.busyNanos = clock.nanos() - PAUSE_NANOS;
         this.topology = topology;
         this.databases = databases;
         this.store = store;
@@ -98,7 +103,7 @@ final class Relocations {
         if (wanted == null) {
             queue.remove(id);
         } else if (known == null || !known.placement().equals(wanted)) {
-            queue.put(id, new Request(wanted, System.nanoTime(), 0, ""));
+            queue.put(id, new Request(wanted, new Attempts(RETRIES, clock)));
         }
     }
 
@@ -107,9 +112,8 @@ final class Relocations {
     }
 
     private synchronized Optional<Integer> firstDue() {
-        long now = System.nanoTime();
         return queue.entrySet().stream()
-                .filter(entry -> now - entry.getValue().dueNanos() >= 0)
+                .filter(entry -> entry.getValue().attempts().isDue())
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
@@ -117,7 +121,7 @@ final class Relocations {
     /** Completes or starts one change, unless another is in progress. */
     void step() throws InterruptedException {
         if (isBusy(topology.get())) {
-            busyNanos = System.nanoTime();
+            busyNanos = clock.nanos();
             return;
         }
         Integer last = started;
@@ -133,7 +137,7 @@ final class Relocations {
                 advance(record, last != null);
             }
         } catch (RefusedException | TimeoutException | ControlException failed) {
-            postpone(id, AFTER_REFUSAL, String.valueOf(failed.getMessage()));
+            postpone(id, RETRIES.backoff(), String.valueOf(failed.getMessage()));
         } catch (RuntimeException failed) {
             LOG.error("the placement of database {} cannot be changed", id, failed);
             postpone(id, AFTER_FAILURE, failed.toString());
@@ -160,7 +164,7 @@ final class Relocations {
         } else if (hasJustEnded) {
             // Otherwise the change has succeeded, and its owner has asked for another since.
             AutomaticChanges.failureOfLast(now).ifPresent(failure -> postpone(record.getId(), AFTER_FAILURE, failure));
-        } else if (System.nanoTime() - busyNanos >= PAUSE_NANOS) {
+        } else if (clock.nanos() - busyNanos >= PAUSE_NANOS) {
             if (Locations.keepsItsGroup(wanted, group)) {
                 changes.place(database, group, wanted);
             } else {
@@ -184,11 +188,11 @@ final class Relocations {
     private synchronized void postpone(int id, Backoff backoff, String problem) {
         Request failed = queue.remove(id);
         if (failed != null) {
-            if (!problem.equals(failed.problem())) {
+            if (!problem.equals(failed.attempts().error())) {
                 LOG.warn("the placement of database {} has not been changed yet: {}", nameOf(id), problem);
             }
-            long dueNanos = System.nanoTime() + backoff.delayNanos(failed.failures(), 0);
-            queue.put(id, new Request(failed.placement(), dueNanos, failed.failures() + 1, problem));
+            failed.attempts().fail(problem, backoff);
+            queue.put(id, failed);
         }
     }
 
@@ -199,14 +203,14 @@ final class Relocations {
     /** Some of the changes that keep failing, for the doctor. */
     synchronized List<Finding> findings() {
         return queue.entrySet().stream()
-                .filter(entry -> entry.getValue().failures() >= REPORTED_FAILURES)
+                .filter(entry -> entry.getValue().attempts().keepsFailing())
                 .limit(FINDINGS_MAX)
                 .map(
                         entry -> new Finding(
                                 Finding.Severity.WARNING,
                                 "placement-pending",
                                 "database " + nameOf(entry.getKey()) + " has not reached its requested placement: "
-                                        + entry.getValue().problem(),
+                                        + entry.getValue().attempts().error(),
                                 "It is still served from its current group. The cluster keeps trying, and finishes once that problem is fixed."))
                 .toList();
     }

@@ -21,6 +21,10 @@ import java.util.function.Function;
 public final class RecordBatch {
     public static final int KEY_BYTES_MAX = 1_024;
     public static final int VALUE_BYTES_MAX = 128 << 10;
+    /**
+     * Limit (catalog): Change of records | {KEYS_MAX} keys and {BYTES_MAX}; {KEY_BYTES_MAX} per key and
+     * {VALUE_BYTES_MAX} per value | Refused
+     */
     public static final int KEYS_MAX = 1_024;
 
     private static final int BYTES_MAX = 1 << 20;

@@ -18,6 +18,7 @@ import io.meridian.engine.family.catalog.CatalogCommands;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.rpc.Backoff;
+import io.meridian.time.NodeClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,10 @@ final class RecordFollower implements AutoCloseable {
     /** A replica that is staler than this may be cut off, and so the leader is polled instead. */
     private static final long STALE_MILLIS = 5_000;
 
-    /** The least time between two fetches that clients cause with unknown tokens. */
+    /**
+     * Limit (catalog): Fetches that unknown tokens cause | One at a time, at least {REFRESH_NANOS} apart | Logins share
+     * the next one
+     */
     private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The changes of this long share one fetch while the nearest replica replays what the copy already has. */
@@ -52,6 +56,7 @@ final class RecordFollower implements AutoCloseable {
 
     private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(25), Duration.ofMillis(400));
 
+    private final NodeClock clock;
     private final GroupCalls groups;
     private final RecordCache cache;
     private final BackgroundThread thread = new BackgroundThread("records");
@@ -64,7 +69,7 @@ final class RecordFollower implements AutoCloseable {
     private @Nullable GroupView watched;
     private Runnable unwatch = () -> {};
     private @Nullable CompletableFuture<Boolean> nextSync;
-    private long lastSyncNanos = System.nanoTime() - REFRESH_NANOS;
+    private long lastSyncNanos;
     private boolean isClosed;
 
     // These two are used only by the thread.
@@ -77,6 +82,8 @@ final class RecordFollower implements AutoCloseable {
 
     /** @param directory where the copy is saved */
     RecordFollower(GroupCalls groups, RecordCache cache, LostRecords lost, Path directory) {
+        this.clock = groups.clock();
+        this.lastSyncNanos = clock.nanos() - REFRESH_NANOS;
         this.lost = lost;
         this.groups = groups;
         this.cache = cache;
@@ -142,7 +149,7 @@ final class RecordFollower implements AutoCloseable {
         if (shared == null) {
             shared = new CompletableFuture<>();
             nextSync = shared;
-            long delayNanos = isPaced ? Math.max(0, lastSyncNanos + REFRESH_NANOS - System.nanoTime()) : 0;
+            long delayNanos = isPaced ? Math.max(0, lastSyncNanos + REFRESH_NANOS - clock.nanos()) : 0;
             if (!thread.schedule(this::runSync, delayNanos)) {
                 failNextSync();
             }
@@ -153,7 +160,7 @@ final class RecordFollower implements AutoCloseable {
     private synchronized @Nullable CompletableFuture<Boolean> takeNextSync() {
         CompletableFuture<Boolean> taken = nextSync;
         nextSync = null;
-        lastSyncNanos = System.nanoTime();
+        lastSyncNanos = clock.nanos();
         return taken;
     }
 

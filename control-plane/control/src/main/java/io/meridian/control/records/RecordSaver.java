@@ -12,7 +12,10 @@ import java.util.List;
  * no revocation. Thread-safe.
  */
 final class RecordSaver implements AutoCloseable {
-    /** More waiting updates than this are replaced by one rewrite of the file. */
+    /**
+     * Limit (catalog): Updates that wait for the node's file of records | {PENDING_MAX} | The file is rewritten once
+     * instead
+     */
     private static final int PENDING_MAX = 256;
 
     private final RecordCache cache;

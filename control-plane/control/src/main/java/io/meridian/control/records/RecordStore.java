@@ -13,6 +13,7 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.proto.Epoch;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.rpc.Backoff;
+import io.meridian.time.NodeClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,7 @@ public final class RecordStore implements AutoCloseable {
 
     private static final Backoff CONFLICT_BACKOFF = Backoff.exponential(Duration.ofMillis(1), Duration.ofMillis(64));
 
+    private final NodeClock clock;
     private final GroupCalls groups;
     private final RecordCache cache;
     private final RecordFollower follower;
@@ -61,10 +63,16 @@ public final class RecordStore implements AutoCloseable {
      * @param cache the copy that was loaded from this data directory
      */
     public RecordStore(GroupCalls groups, RecordCache cache, Path directory) {
+        this.clock = groups.clock();
         this.groups = groups;
         this.cache = cache;
         this.lost = new LostRecords(groups, directory);
         this.follower = new RecordFollower(groups, cache, lost, directory);
+    }
+
+    /** The node's clock. */
+    public NodeClock clock() {
+        return clock;
     }
 
     public LostRecords lost() {
@@ -148,10 +156,10 @@ public final class RecordStore implements AutoCloseable {
                 syncOnce();
                 return;
             } catch (ControlException failed) {
-                if (System.nanoTime() - deadlineNanos >= 0) {
+                if (clock.nanos() - deadlineNanos >= 0) {
                     throw failed;
                 }
-                GroupCalls.pause(GroupCalls.RETRY_MILLIS);
+                GroupCalls.pause(GroupCalls.RETRY_MILLIS, clock);
             }
         }
     }
@@ -271,14 +279,14 @@ public final class RecordStore implements AutoCloseable {
     }
 
     private boolean awaitNearest(Timeline timeline, long revision) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(NEAREST_MILLIS);
+        long deadlineNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(NEAREST_MILLIS);
         try {
             while (true) {
                 CompletableFuture<Boolean> next = cache.nextUpdate();
                 if (cache.timeline().equals(timeline) && cache.revision() >= revision) {
                     return true;
                 }
-                var _ = next.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                var _ = next.get(deadlineNanos - clock.nanos(), TimeUnit.NANOSECONDS);
             }
         } catch (TimeoutException | ExecutionException _) {
             return false;
@@ -337,11 +345,14 @@ public final class RecordStore implements AutoCloseable {
             if (batch.isEmpty() || entry.isPresent()) {
                 return new Committed<>(result, entry);
             }
-            if (System.nanoTime() - deadlineNanos >= 0) {
+            if (clock.nanos() - deadlineNanos >= 0) {
                 throw Kind.UNAVAILABLE.error("too many other requests are changing the same record");
             }
-            GroupCalls.pause(TimeUnit.NANOSECONDS.toMillis(
-                    CONFLICT_BACKOFF.withJitter(ThreadLocalRandom.current()).delayNanos(conflicts, 0)));
+            GroupCalls.pause(
+                    TimeUnit.NANOSECONDS.toMillis(CONFLICT_BACKOFF
+                            .withJitter(ThreadLocalRandom.current())
+                            .delayNanos(conflicts, 0)),
+                    clock);
             sync();
         }
     }

@@ -30,7 +30,7 @@ public final class Revocation {
 
     /** Waits until the entry survives the loss of any one region, and otherwise reports an unknown outcome. */
     public void confirm() {
-        long waitNanos = Math.min(groups.deadlineNanos() - System.nanoTime(), FailoverSafety.WAIT_MAX.toNanos());
+        long waitNanos = Math.min(groups.deadlineNanos() - groups.clock().nanos(), FailoverSafety.WAIT_MAX.toNanos());
         try {
             safety.await(waitNanos);
         } catch (InterruptedException _) {

@@ -12,6 +12,7 @@ import io.meridian.metadata.Database;
 import io.meridian.router.Router;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.store.lost.LostWrite;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ final class BatchSender {
     private static final long RETRY_MILLIS = 100;
     private static final Reply.Failure ABORTED_FOR_MEMORY = Errors.execAborted(Errors.OUT_OF_MEMORY.line());
 
+    private final NodeClock clock;
     private final Router router;
     private final InternalProposer proposer;
     private final boolean skipsRefused;
@@ -43,6 +45,7 @@ final class BatchSender {
      *     the replay
      */
     BatchSender(Router router, boolean skipsRefused) {
+        this.clock = router.clock();
         this.router = router;
         this.proposer = router.newProposer();
         this.skipsRefused = skipsRefused;
@@ -57,7 +60,7 @@ final class BatchSender {
      * @return the replies of the leading writes that are done; at least one
      */
     List<Reply> send(List<LostWrite> writes, Guard guard, IntConsumer mayBeApplied) throws ReplayStoppedException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
+        long deadline = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
         try {
             while (true) {
                 List<Reply> replies = sendOnce(writes, guard, mayBeApplied);
@@ -72,13 +75,13 @@ final class BatchSender {
                 if (isOvertaken(refusal)) {
                     throw new ReplayStoppedException("a write was refused: " + refusal.line());
                 }
-                if (isForMemory(refusal) || System.nanoTime() - deadline >= 0) {
+                if (isForMemory(refusal) || clock.nanos() - deadline >= 0) {
                     if (skipsRefused) {
                         return List.of(refusal);
                     }
                     throw new ReplayStoppedException("a write was refused: " + refusal.line());
                 }
-                Thread.sleep(RETRY_MILLIS); // polls: the group signals neither a finished move nor a refilled budget
+                clock.sleep(RETRY_MILLIS); // polls: the group signals neither a finished move nor a refilled budget
             }
         } catch (TimeoutException unanswered) {
             throw new ReplayStoppedException(String.valueOf(unanswered.getMessage()));

@@ -2,11 +2,12 @@
 package io.meridian.control.replay;
 
 import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.common.Attempts;
 import io.meridian.control.common.ControlException;
+import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.Timeline;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.rpc.Backoff;
 import io.meridian.store.lost.SetAsideFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class DeletedDataEraser {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedDataEraser.class);
 
-    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofSeconds(1), Duration.ofMinutes(10));
+    private static final RetryPolicy RETRIES = RetryPolicy.exponential(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
     private final Path store;
     private final CommandTable commands;
@@ -38,12 +39,10 @@ final class DeletedDataEraser {
     private final DatabaseRecords records;
     private final AtomicBoolean hasNewDeletions = new AtomicBoolean();
     private final Map<SetAsideFolder, Scan> scans = new HashMap<>();
-    private final Map<SetAsideFolder, Retry> retries = new HashMap<>();
+    private final Map<SetAsideFolder, Attempts> retries = new HashMap<>();
 
     /** @param awaited the databases whose deletion would let more of the folder be erased */
     private record Scan(FileTime modified, Set<Integer> awaited) {}
-
-    private record Retry(int failures, long dueNanos) {}
 
     DeletedDataEraser(Path store, CommandTable commands, RecordStore recordStore, DatabaseRecords records) {
         this.store = store;
@@ -76,8 +75,8 @@ final class DeletedDataEraser {
     }
 
     private void eraseIfDue(SetAsideFolder folder) {
-        Retry retry = retries.get(folder);
-        if (retry != null && System.nanoTime() - retry.dueNanos() < 0) {
+        Attempts attempts = retries.computeIfAbsent(folder, _ -> new Attempts(RETRIES, recordStore.clock()));
+        if (!attempts.isDue()) {
             return;
         }
         try {
@@ -88,14 +87,13 @@ final class DeletedDataEraser {
             }
             retries.remove(folder);
         } catch (IOException | RuntimeException failed) {
-            int failures = retry == null ? 0 : retry.failures();
-            if (failures == 0) {
+            if (attempts.failures() == 0) {
                 LOG.warn(
                         "deleted databases cannot be erased from {} yet: {}",
                         folder.path(),
                         failed instanceof ControlException ? "their deletion cannot be confirmed" : failed.toString());
             }
-            retries.put(folder, new Retry(failures + 1, System.nanoTime() + BACKOFF.delayNanos(failures, 0)));
+            attempts.fail(failed.toString());
         }
     }
 

@@ -11,6 +11,7 @@ import io.meridian.store.lost.ReplayProgress;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +25,20 @@ final class FolderHolds {
     private final Map<Integer, Set<Hold>> byDatabase = new HashMap<>();
     // By database and group, as of the check that found those holds.
     private final Map<Integer, Map<String, LastLoads>> loads = new HashMap<>();
+    private final boolean hasUnknownOutcomes;
     private final ReplayProgress progress;
     private final InFlightWrites inFlight;
     // By database, as of its first use, so that the count and the replay agree.
     private final Map<Integer, Set<Long>> interrupted = new HashMap<>();
     private final Map<Integer, Long> lastBarriers = new HashMap<>();
+    private final Set<Integer> withOldReplays = new HashSet<>();
 
     FolderHolds(LostFolder folder, SurvivingHistory history, CopyCheck copies, Catalog catalog) throws IOException {
         this.folder = folder;
         this.history = history.since(folder);
         this.copies = copies;
         this.catalog = catalog;
+        this.hasUnknownOutcomes = folder.hasUnknownOutcomes();
         this.progress = folder.progress();
         this.inFlight = folder.inFlight();
     }
@@ -60,12 +64,25 @@ final class FolderHolds {
         lastBarriers.put(database, position);
     }
 
+    /** Records that a database's writes include those of a replay, which may have been repeated at the new home. */
+    void addLostReplay(int database) {
+        if (!history.isDeduplicated(history.firstWriteMillis(database))) {
+            withOldReplays.add(database);
+        }
+    }
+
     /** The reasons to hold back the write at a position. */
     Set<Hold> of(int database, long position) {
         Set<Hold> holds = EnumSet.noneOf(Hold.class);
         holds.addAll(byDatabase.computeIfAbsent(database, this::find));
         if (interrupted.computeIfAbsent(database, this::findInterrupted).contains(position)) {
             holds.add(Hold.INTERRUPTED);
+        }
+        if (hasUnknownOutcomes) {
+            holds.add(Hold.UNKNOWN_OUTCOME);
+        }
+        if (withOldReplays.contains(database)) {
+            holds.add(Hold.REPLAYED_ELSEWHERE);
         }
         long barrier = Math.max(
                 lastBarriers.getOrDefault(database, -1L),

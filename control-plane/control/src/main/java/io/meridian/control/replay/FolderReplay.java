@@ -120,6 +120,9 @@ final class FolderReplay {
             if (!write.commands().isEmpty() && write.replay(commands) == Replay.BARRIER && !isRecorded(one)) {
                 holds.addBarrier(write.database(), one.position());
             }
+            if (write.isOfReplay()) {
+                holds.addLostReplay(write.database());
+            }
         });
         Numbering second = new Numbering();
         folder.read(commands, (write, isRefused) -> count(second.next(write), isRefused));

@@ -13,6 +13,7 @@ enum Hold {
     ROTATED("the database's token may have been rotated since, so review them first"),
     REVOKED("their user has since been deleted, or lacks the password or a permission, so review them first"),
     MOVED("a move may have copied them, and the record of its switch is gone"),
+    UNKNOWN_OUTCOME("the old group may have refused some, and their clients may have repeated those"),
     TRANSACTION("they are committed Kafka transactions, whose application may have repeated them"),
     INTERRUPTED("an interrupted replay may have applied them, too long ago for duplicates to be recognized"),
     AFTER_PENDING("they follow writes that are still pending, in this folder or an older one"),

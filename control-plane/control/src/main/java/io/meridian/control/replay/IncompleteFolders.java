@@ -140,7 +140,7 @@ final class IncompleteFolders {
                         exported.isEmpty()
                                 ? "the replica in " + folder + " has no data of any database"
                                 : "no database was changed. " + folder + " now has " + exported
-                                        + ": see docs/groups.md#kept-replicas");
+                                        + ": see docs/operations/members.md#kept-replicas");
             }
         } catch (IOException | RuntimeException failed) {
             return Outcome.refused("the replica in " + folder + " cannot be exported: " + failed.getMessage());

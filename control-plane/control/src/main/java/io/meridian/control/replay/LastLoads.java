@@ -51,13 +51,13 @@ record LastLoads(long restoreId, long importId) {
             return UNKNOWN;
         }
         long deadlineNanos = groups.deadlineNanos();
-        while (System.nanoTime() - deadlineNanos < 0) {
+        while (groups.clock().nanos() - deadlineNanos < 0) {
             if (own.visibleIndex() >= index
                     && own.read(OpenDatabases.SYSTEM_ID, 0, keys -> Reply.Int.of(keys.lastImportId(database)))
                             instanceof Reply.Int(long id)) {
                 return id;
             }
-            GroupCalls.pause(GroupCalls.RETRY_MILLIS);
+            GroupCalls.pause(GroupCalls.RETRY_MILLIS, groups.clock());
         }
         throw ControlException.Kind.UNAVAILABLE.error("this node has not caught up with group " + group + " yet");
     }

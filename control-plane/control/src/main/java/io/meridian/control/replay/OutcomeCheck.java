@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
+import io.meridian.control.common.Attempts;
+import io.meridian.control.common.RetryPolicy;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.store.Store;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.memory.HeapSpace;
 import io.meridian.store.memory.WalkBudget;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,13 +22,14 @@ final class OutcomeCheck {
     private static final int HEAP_PERCENT_MAX = 50;
 
     /** A failed check, as on a full disk, is too expensive to repeat every second. */
-    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final RetryPolicy RETRIES = RetryPolicy.every(Duration.ofMinutes(1));
 
     private final Store store;
     private final CommandTable commands;
-    private long notBeforeNanos = System.nanoTime();
+    private final Attempts attempts;
 
     OutcomeCheck(Store store, CommandTable commands) {
+        this.attempts = new Attempts(RETRIES, store.clock());
         this.store = store;
         this.commands = commands;
     }
@@ -38,14 +41,11 @@ final class OutcomeCheck {
 
     /** Checks a new folder once it is complete; returns whether the folder has been checked, now or earlier. */
     boolean checkIfNew(LostFolder folder) throws IOException {
-        if (System.nanoTime() - notBeforeNanos >= 0
-                && !folder.areOutcomesChecked()
-                && !folder.isRespOnly()
-                && !folder.lacksReplica()) {
+        if (attempts.isDue() && !folder.areOutcomesChecked() && !folder.isRespOnly() && !folder.lacksReplica()) {
             try {
                 check(folder).ifPresent(warning -> LOG.warn("lost writes in {}", warning));
             } catch (IOException | RuntimeException failed) {
-                notBeforeNanos = System.nanoTime() + RETRY_NANOS;
+                attempts.fail(failed.toString());
                 throw failed;
             }
         }

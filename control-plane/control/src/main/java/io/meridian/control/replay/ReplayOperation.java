@@ -107,7 +107,8 @@ public final class ReplayOperation implements Operation, AutoCloseable {
             }
             included.add(hold.get());
         }
-        if (!included.isEmpty() && only.isEmpty()) {
+        // Unknown outcomes concern a whole folder.
+        if (!Set.of(Hold.UNKNOWN_OUTCOME).containsAll(included) && only.isEmpty()) {
             return Outcome.refused("--include is a decision about one database: name it with --database");
         }
         FolderReplay.Selection selection = new FolderReplay.Selection(

@@ -156,7 +156,7 @@ record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable 
             return new Transaction.IdempotencyKey(own.key(), own.content(), memoryBytesMax);
         }
         ByteWriter key = new ByteWriter(24);
-        key.u8(0); // a client's key starts with a user name, which contains no NUL
+        key.u8(LostWrite.REPLAY_KEY_START);
         key.i64(write.id().origin());
         key.varint(write.id().sequence());
         key.varint(write.id().position());

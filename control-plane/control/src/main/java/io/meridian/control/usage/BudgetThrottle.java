@@ -5,6 +5,7 @@ import io.meridian.control.common.ControlException;
 import io.meridian.metadata.Database;
 import io.meridian.proto.NodeUsage;
 import io.meridian.router.Router;
+import io.meridian.time.NodeClock;
 import java.math.BigDecimal;
 import java.time.YearMonth;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ public final class BudgetThrottle {
 
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final NodeClock clock;
     private final Router router;
     private final UsageReader reader;
     private final ActivityRecorder activity;
@@ -39,7 +41,7 @@ public final class BudgetThrottle {
     private final Set<Integer> throttled = new HashSet<>();
     private final Set<String> groupsBeingRead = new HashSet<>();
     private final Set<Integer> checkedInRound = new HashSet<>();
-    private long roundNanos = System.nanoTime();
+    private long roundNanos;
     private YearMonth month;
 
     /** A throttled database keeps the given number of commands per second on this node. */
@@ -50,6 +52,8 @@ public final class BudgetThrottle {
             Prices prices,
             int commandsPerSecond,
             Executor background) {
+        this.clock = router.clock();
+        this.roundNanos = clock.nanos();
         this.router = router;
         this.reader = reader;
         this.activity = activity;
@@ -81,8 +85,8 @@ public final class BudgetThrottle {
             List.copyOf(throttled).forEach(this::decide);
         }
         Set<Integer> active = router.layouts().active();
-        if (System.nanoTime() - roundNanos >= CHECK_NANOS) {
-            roundNanos = System.nanoTime();
+        if (clock.nanos() - roundNanos >= CHECK_NANOS) {
+            roundNanos = clock.nanos();
             checkedInRound.clear();
             costs.keySet().removeIf(id -> !active.contains(id) && !throttled.contains(id));
         }

@@ -43,7 +43,10 @@ import org.slf4j.LoggerFactory;
 public final class FinalUsages {
     private static final Logger LOG = LoggerFactory.getLogger(FinalUsages.class);
 
-    /** Beyond this many records of single databases, the oldest are merged. */
+    /**
+     * Limit (diagnostics): Usage: records of deleted databases | {RECORDS_MAX}, for {Months.EARLIER_KEPT + 1} calendar
+     * months | The oldest are merged by owner and month
+     */
     public static final int RECORDS_MAX = 10_000;
 
     private static final String PREFIX = "usage/";

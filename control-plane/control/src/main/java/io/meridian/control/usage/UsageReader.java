@@ -20,6 +20,7 @@ import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.usage.TopicUsage;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.time.YearMonth;
 import java.util.ArrayList;
@@ -44,17 +45,19 @@ public final class UsageReader {
     /** How long to wait for the switch of a move to end. */
     private static final Duration SWITCH_WAIT = Duration.ofSeconds(3);
 
+    private final NodeClock clock;
     private final GroupCalls groups;
-    private final LongSupplier clock;
+    private final LongSupplier agreedMillis;
 
-    /** The clock is the cluster's agreed wall clock, in milliseconds. */
-    public UsageReader(GroupCalls groups, LongSupplier clock) {
+    /** @param agreedMillis the cluster's agreed wall clock, in milliseconds. */
+    public UsageReader(GroupCalls groups, LongSupplier agreedMillis) {
+        this.clock = groups.clock();
         this.groups = groups;
-        this.clock = clock;
+        this.agreedMillis = agreedMillis;
     }
 
     long nowMillis() {
-        return clock.getAsLong();
+        return agreedMillis.getAsLong();
     }
 
     /** The current day, counted from 1970-01-01 in UTC. */
@@ -134,10 +137,10 @@ public final class UsageReader {
 
     private void readUntilSettled(
             List<Database> databases, long firstDay, long lastDay, BiConsumer<Database, DatabaseUsage> receiver) {
-        long deadlineNanos = System.nanoTime() + SWITCH_WAIT.toNanos();
+        long deadlineNanos = clock.nanos() + SWITCH_WAIT.toNanos();
         List<Database> left = databases;
         while (true) {
-            boolean isLast = System.nanoTime() - deadlineNanos >= 0;
+            boolean isLast = clock.nanos() - deadlineNanos >= 0;
             Map<Integer, DatabaseUsage> answers = readOnce(left, firstDay, lastDay);
             List<Database> disputed = new ArrayList<>();
             for (Database database : left) {
@@ -152,7 +155,8 @@ public final class UsageReader {
                 return;
             }
             left = disputed;
-            GroupCalls.pause(GroupCalls.RETRY_MILLIS); // no event tells this node that it has learned of a switch
+            GroupCalls.pause(
+                    GroupCalls.RETRY_MILLIS, clock); // no event tells this node that it has learned of a switch
         }
     }
 

@@ -8,13 +8,14 @@ import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.DatabaseToken;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.UserRecord;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TokenIssuerTest {
-    private static final TokenIssuer KEYED = new TokenIssuer(Optional.of(AccessToken.of("key")));
+    private static final TokenIssuer KEYED = new TokenIssuer(Optional.of(AccessToken.of("key")), NodeClock.ofSystem());
 
     private final DatabaseRecord.Builder record = DatabaseRecord.newBuilder()
             .setId(70_000)
@@ -35,18 +36,20 @@ class TokenIssuerTest {
         DatabaseTokens issued = KEYED.issue(record);
 
         assertThat(KEYED.recover(record.build())).isEqualTo(issued);
-        assertThat(new TokenIssuer(Optional.of(AccessToken.of("other")))
+        assertThat(new TokenIssuer(Optional.of(AccessToken.of("other")), NodeClock.ofSystem())
                         .recover(record.build())
                         .byUser())
                 .isEmpty();
-        assertThat(new TokenIssuer(Optional.empty()).recover(record.build()).byUser())
+        assertThat(new TokenIssuer(Optional.empty(), NodeClock.ofSystem())
+                        .recover(record.build())
+                        .byUser())
                 .isEmpty();
         assertThat(record.build() + " " + issued).doesNotContain(issued.byUser().values());
     }
 
     @Test
     void everyTokenIsNewAndNamesItsDatabase() {
-        List<String> tokens = Stream.of(KEYED, KEYED, new TokenIssuer(Optional.empty()))
+        List<String> tokens = Stream.of(KEYED, KEYED, new TokenIssuer(Optional.empty(), NodeClock.ofSystem()))
                 .flatMap(issuer -> issuer.issue(record).byUser().values().stream())
                 .toList();
 

@@ -3,6 +3,7 @@ package io.meridian.control.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class LeaderTasksTest {
-    private final LeaderTasks tasks = new LeaderTasks();
+    private final LeaderTasks tasks = new LeaderTasks(NodeClock.ofSystem());
     private final AtomicBoolean isLeader = new AtomicBoolean(true);
     private final BlockingQueue<Thread> started = new LinkedBlockingQueue<>();
 

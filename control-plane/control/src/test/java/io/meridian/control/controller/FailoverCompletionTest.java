@@ -17,6 +17,7 @@ import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.EpochEnd;
+import io.meridian.proto.LoggedBatch;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.TermEnd;
@@ -141,6 +142,62 @@ final class FailoverCompletionTest {
 
         assertThat(edit.now().group(LOST).voters()).containsExactlyInAnyOrder(new NodeId("b"), new NodeId("c"));
         assertThat(losses.text()).contains("3600");
+    }
+
+    private static ReplicaReport.Builder sourceAt(long index, int level) {
+        return ReplicaReport.newBuilder()
+                .setGroup("us/0")
+                .setFeatureLevel(level)
+                .addTerms(TermEnd.newBuilder().setTerm(1).setIndex(index))
+                .addUncommitted(
+                        LoggedBatch.newBuilder().setIndex(index).setOrigin(7).setSequence(index));
+    }
+
+    private static Topology planned(Topology before, ReplicaReport.Builder source) throws RefusedException {
+        TopologyEdit edit = new TopologyEdit(before);
+        Failover.plan(
+                before.group(LOST),
+                new RegionId("ap"),
+                0,
+                new ReplicaReports(before, Map.of(SURVIVOR, List.of(source.build()))),
+                edit,
+                new Table("group", "source", "entry", "missing", "whole", "heard"));
+        return edit.build("fail over", "", _ -> false);
+    }
+
+    private static Epoch epochIn(Topology topology) {
+        return topology.group(LOST).lineage().getEpoch();
+    }
+
+    @Test
+    void anEpochListsItsSourcesUncommittedBatchesFromLevel4() throws Exception {
+        assertThat(epochIn(planned(SEED, sourceAt(5, 4))).getEarlier(0).getUncommittedList())
+                .isEqualTo(sourceAt(5, 4).getUncommittedList());
+        assertThat(epochIn(planned(SEED, sourceAt(5, 3))).getEarlier(0).getUncommittedList())
+                .isEmpty();
+    }
+
+    @Test
+    void anEpochThatItsSourceHasOutgrownIsReplacedByOneWithTheTrueEnd() throws Exception {
+        Topology first = planned(SEED, sourceAt(5, 4));
+
+        Topology corrected = planned(first, sourceAt(9, 4).setOutgrownEpoch(first.version()));
+
+        assertThat(epochIn(corrected).getNumber()).isEqualTo(corrected.version());
+        assertThat(epochIn(corrected).getEarlierList())
+                .containsExactly(EpochEnd.newBuilder()
+                        .setIndex(9)
+                        .addAllUncommitted(sourceAt(9, 4).getUncommittedList())
+                        .build());
+        assertThat(corrected.mayHaveLost(new Layout.Fence("us/0", 1, 9, 0))).isFalse();
+    }
+
+    @Test
+    void aFenceThatOneFailoverHasLostDoesNotSurviveTheNext() throws Exception {
+        Topology first = planned(SEED, sourceAt(5, 4));
+        Topology second = planned(first, sourceAt(20, 4).setEpoch(first.version()));
+
+        assertThat(second.surviving(new Layout.Fence("us/0", 1, 9, 0)).index()).isEqualTo(5);
     }
 
     @Test

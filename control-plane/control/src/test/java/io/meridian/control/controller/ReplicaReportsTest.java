@@ -10,10 +10,7 @@ import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
-import io.meridian.proto.LayoutRecord;
-import io.meridian.proto.RestoredGroup;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,24 +21,6 @@ class ReplicaReportsTest {
 
     private ReplicaReports answering(String... nodes) {
         return new ReplicaReports(topology, Stream.of(nodes).collect(Collectors.toMap(NodeId::new, _ -> List.of())));
-    }
-
-    @Test
-    void aDatabaseIsNotRelocatedWhileARestoredGroupHasIt() {
-        assertThatThrownBy(() -> restored("eu/7").requireNoRestoredGroupWith(5))
-                .hasMessageContaining("restored group eu/7");
-        assertThatCode(() -> restored("eu/7").requireNoRestoredGroupWith(6)).doesNotThrowAnyException();
-        assertThatCode(() -> restored("eu/0").requireNoRestoredGroupWith(5))
-                .as("the cluster has added it")
-                .doesNotThrowAnyException();
-    }
-
-    private ReplicaReports restored(String group) {
-        RestoredGroup withDatabase = RestoredGroup.newBuilder()
-                .setId(group)
-                .addLayouts(LayoutRecord.newBuilder().setDatabase(5))
-                .build();
-        return new ReplicaReports(topology, Map.of(), Map.of(new NodeId("c"), List.of(withDatabase)));
     }
 
     @Test

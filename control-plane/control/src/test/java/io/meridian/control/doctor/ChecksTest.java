@@ -14,6 +14,7 @@ import io.meridian.metadata.RegionId;
 import io.meridian.router.stats.TrafficSample;
 import io.meridian.store.StoreHealth.Space;
 import io.meridian.store.memory.MemoryRules;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,7 @@ final class ChecksTest {
 
     @Test
     void aCheckThatHangsOrFailsIsAFindingAndIsNotStartedTwice() throws InterruptedException {
-        Checks checks = new Checks();
+        Checks checks = new Checks(NodeClock.ofSystem());
         CountDownLatch free = new CountDownLatch(1);
         AtomicInteger begun = new AtomicInteger();
         checks.add("a", () -> {

@@ -37,6 +37,15 @@ final class CleanupQueueTest {
     }
 
     @Test
+    void aPartialCopyIsSweptIfItsSourceWasRestoredToBeforeTheMove() {
+        List<GroupStatus> groups =
+                List.of(new GroupStatus("us/0", true, true, Map.of()), shown("us/1", BEFORE, Stage.SWEEPING));
+
+        assertThat(leftOvers.next(List.of(new SettledDatabase(0, "us/0", BEFORE, List.of())), groups, false))
+                .contains(new CleanupQueue.Assignment(new Partition(0, "us/1"), new CleanupQueue.Outdated(BEFORE)));
+    }
+
+    @Test
     void aTaskThatNeverFinishesBlocksNoOther() {
         List<GroupStatus> groups = List.of(shown("us/0", AFTER, Stage.SWEEPING), shown("us/1", AFTER, Stage.SETTLED));
 

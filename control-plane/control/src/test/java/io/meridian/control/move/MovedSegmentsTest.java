@@ -3,6 +3,7 @@ package io.meridian.control.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.placement.Layout;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.store.segment.repair.SegmentCopies;
 import java.util.List;
@@ -13,7 +14,8 @@ class MovedSegmentsTest {
     private static final long INDEX = 10;
 
     private static MovedSegments of(Map<String, SegmentStatus> answers) {
-        return new MovedSegments(List.of("a", "b", "c"), new SegmentCopies(answers), INDEX);
+        return new MovedSegments(
+                List.of("a", "b", "c"), new SegmentCopies(answers), new Layout.Fence("us/0", 1, INDEX, 0));
     }
 
     private static SegmentStatus lacking(long bytes, long appliedIndex, boolean lacksSpace) {

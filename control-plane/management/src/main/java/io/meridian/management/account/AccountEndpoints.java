@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the caller, and shows its audit log. */
+/**
+ * Describes the caller, and shows its audit log. Changes, refused changes and wrong keys also go to the audit log of
+ * the node that answered.
+ */
 public final class AccountEndpoints {
     private static final int AUDIT_ENTRIES_MAX = 1_000;
 

@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, lists and revokes API keys. */
+/**
+ * Creates, lists and revokes API keys. In a path, the id is an {@code api_key_id}. Only a key's digest is stored, so
+ * only the answer to its creation has the key, also with status 504.
+ */
 public final class ApiKeyEndpoints {
     private final Directory directory;
 
@@ -103,7 +106,7 @@ public final class ApiKeyEndpoints {
                 .setTeam(team.orElse(""))
                 .setKeySha256(AccessToken.of(secret).sha256())
                 .setReadOnly(Objects.requireNonNullElse(body.readOnly(), false))
-                .setCreatedMillis(System.currentTimeMillis())
+                .setCreatedMillis(directory.store().clock().wallMillis())
                 .build();
         String owner = ApiKeys.ownerOf(key);
         // The key may be in effect, and its secret cannot be shown again.

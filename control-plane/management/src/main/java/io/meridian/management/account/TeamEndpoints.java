@@ -19,6 +19,7 @@ import io.meridian.management.json.Doc;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.TeamMemberRecord;
 import io.meridian.proto.TeamRecord;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.Comparator;
 import java.util.List;
@@ -28,12 +29,18 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and deletes teams, and changes their members. */
+/**
+ * Creates and deletes teams, and changes their members. In a path, the id is a {@code team_id}.
+ *
+ * <p>Removing a member revokes its keys for the team. Database tokens that it has seen stay valid until they are
+ * rotated.
+ */
 public final class TeamEndpoints {
+    private final NodeClock clock;
     private final Directory directory;
     private final DatabaseRecords databases;
     private final AuditTrail trail;
-    private final FailedLogins guesses = new FailedLogins(System::nanoTime);
+    private final FailedLogins guesses;
 
     record CreateTeam(
             String teamName,
@@ -60,7 +67,9 @@ public final class TeamEndpoints {
 
     record TeamMember(String teamId, String teamName, String memberEmail, String memberRole, boolean copyCc) {}
 
-    public TeamEndpoints(Directory directory, DatabaseRecords databases, AuditTrail trail) {
+    public TeamEndpoints(Directory directory, DatabaseRecords databases, AuditTrail trail, NodeClock clock) {
+        this.clock = clock;
+        this.guesses = new FailedLogins(clock::nanos);
         this.directory = directory;
         this.databases = databases;
         this.trail = trail;
@@ -109,7 +118,7 @@ public final class TeamEndpoints {
                 .setId(UUID.randomUUID().toString())
                 .setName(ApiErrors.requireName("team_name", body.teamName()))
                 .setCopyCc(Objects.requireNonNullElse(body.copyCc(), false))
-                .setCreatedMillis(System.currentTimeMillis())
+                .setCreatedMillis(clock.wallMillis())
                 .addMembers(member(account, TeamRole.OWNER))
                 .build();
         Timeline seen = directory.store().timeline();

@@ -19,6 +19,7 @@ import io.meridian.management.identity.Quota;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.listener.ClientPort;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * accepts a revoked key. If that fails, a change is refused, and a read is answered from the node's copy and marked.
  */
 public final class ApiDispatcher {
+    /** Limit (management): Request body | {BODY_BYTES_MAX}; {LARGE_BODY_BYTES_MAX} if it produces a record | 413 */
     public static final int BODY_BYTES_MAX = 32 << 10;
 
     /** For a body with a record. */
@@ -59,10 +61,13 @@ public final class ApiDispatcher {
     private final RecordStore store;
     private final AuditTrail trail;
     private final Audit audit;
-    private final InFlight inFlight = new InFlight(InFlight.TOTAL_MAX);
-    private final InFlight mounted = new InFlight(MOUNTED_MAX);
+    private final InFlight inFlight;
+    private final InFlight mounted;
 
     public ApiDispatcher(Logins logins, RecordStore store, AuditTrail trail, Audit audit) {
+        NodeClock clock = store.clock();
+        this.mounted = new InFlight(MOUNTED_MAX, clock);
+        this.inFlight = new InFlight(InFlight.TOTAL_MAX, clock);
         this.logins = logins;
         this.store = store;
         this.trail = trail;
@@ -220,8 +225,8 @@ public final class ApiDispatcher {
 
     /** Refuses further requests, and waits for the current ones. Returns whether they have ended in time. */
     public boolean drain(Duration timeout) throws InterruptedException {
-        long start = System.nanoTime();
+        long start = store.clock().nanos();
         boolean areHandled = inFlight.drain(timeout);
-        return mounted.drain(timeout.minusNanos(System.nanoTime() - start)) && areHandled;
+        return mounted.drain(timeout.minusNanos(store.clock().nanos() - start)) && areHandled;
     }
 }

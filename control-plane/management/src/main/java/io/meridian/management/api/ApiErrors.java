@@ -4,7 +4,6 @@ package io.meridian.management.api;
 import io.meridian.control.common.ControlException;
 import io.meridian.http.HttpException;
 import io.meridian.metadata.Names;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -15,36 +14,34 @@ public final class ApiErrors {
     private ApiErrors() {}
 
     public static HttpException invalid(String message) {
-        return new HttpException(HttpResponseStatus.BAD_REQUEST, message);
+        return ApiStatus.INVALID.error(message);
     }
 
     public static HttpException forbidden(String message) {
-        return new HttpException(HttpResponseStatus.FORBIDDEN, message);
+        return ApiStatus.FORBIDDEN.error(message);
     }
 
     /** See also {@link ApiCall#missing}. */
     public static HttpException notFound(String message) {
-        return new HttpException(HttpResponseStatus.NOT_FOUND, message);
+        return ApiStatus.NOT_FOUND.error(message);
     }
 
     public static HttpException conflict(String message) {
-        return new HttpException(HttpResponseStatus.CONFLICT, message);
+        return ApiStatus.CONFLICT.error(message);
     }
 
     /** Nothing was changed, and a retry may succeed. */
     public static HttpException unavailable(String message) {
-        return new HttpException(
-                HttpResponseStatus.SERVICE_UNAVAILABLE, "not applied: " + message, Map.of("Retry-After", "1"));
+        return ApiStatus.UNAVAILABLE.error("not applied: " + message, Map.of("Retry-After", "1"));
     }
 
     /** The request may have taken effect, or may still. */
     public static HttpException unknownOutcome(String message) {
-        return new HttpException(HttpResponseStatus.GATEWAY_TIMEOUT, "unknown outcome: " + message);
+        return ApiStatus.UNKNOWN_OUTCOME.error("unknown outcome: " + message);
     }
 
     public static HttpException tooManyRequests(String message, long retrySeconds) {
-        return new HttpException(
-                HttpResponseStatus.TOO_MANY_REQUESTS, message, Map.of("Retry-After", Long.toString(retrySeconds)));
+        return ApiStatus.TOO_MANY_REQUESTS.error(message, Map.of("Retry-After", Long.toString(retrySeconds)));
     }
 
     static HttpException of(ControlException failure) {

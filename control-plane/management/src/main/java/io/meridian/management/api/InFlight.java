@@ -2,6 +2,7 @@
 package io.meridian.management.api;
 
 import io.meridian.management.identity.Quota;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,14 +11,17 @@ import java.util.concurrent.TimeUnit;
 
 /** Limits the requests that are being handled, in all and per caller, so that one caller cannot block the others. */
 final class InFlight {
+    /** Limit (management): Requests in flight, per node | {TOTAL_MAX} | 503 */
     static final int TOTAL_MAX = 256;
 
+    private final NodeClock clock;
     private final Map<String, Integer> byQuota = new HashMap<>();
     private final int totalMax;
     private int total;
     private boolean isClosed;
 
-    InFlight(int totalMax) {
+    InFlight(int totalMax, NodeClock clock) {
+        this.clock = clock;
         this.totalMax = totalMax;
     }
 
@@ -48,9 +52,9 @@ final class InFlight {
     /** Refuses further requests, and waits for the current ones. Returns whether they have ended in time. */
     synchronized boolean drain(Duration timeout) throws InterruptedException {
         isClosed = true;
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (total > 0 && deadline - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        long deadline = clock.nanos() + timeout.toNanos();
+        while (total > 0 && deadline - clock.nanos() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - clock.nanos());
         }
         return total == 0;
     }

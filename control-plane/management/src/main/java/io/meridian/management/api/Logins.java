@@ -16,7 +16,7 @@ import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.listener.ClientPort;
-import io.netty.handler.codec.http.HttpResponseStatus;
+import io.meridian.time.NodeClock;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,11 +36,12 @@ public final class Logins {
     private static final Executor DELAYED =
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Thread::startVirtualThread);
 
+    private final NodeClock clock;
     private final Principals principals;
     private final TokenPrincipals tokens;
     private final RecordStore store;
     private final Audit audit;
-    private final FailedLogins failures = new FailedLogins(System::nanoTime);
+    private final FailedLogins failures;
     private final Semaphore lookups = new Semaphore(LOOKUPS_MAX);
     // For addresses that are slowed down, so that their guesses take no lookup from anyone else.
     private final Semaphore slowedLookups = new Semaphore(LOOKUPS_MAX);
@@ -58,6 +59,8 @@ public final class Logins {
     }
 
     public Logins(Principals principals, TokenPrincipals tokens, RecordStore store, Audit audit) {
+        this.clock = store.clock();
+        this.failures = new FailedLogins(clock::nanos);
         this.principals = principals;
         this.tokens = tokens;
         this.store = store;
@@ -173,7 +176,7 @@ public final class Logins {
     }
 
     private Principal awaitToken(Attempt attempt, Request request) {
-        return Lookups.await(() -> findToken(request)).orElseThrow(() -> failed(request, attempt));
+        return Lookups.await(() -> findToken(request), clock).orElseThrow(() -> failed(request, attempt));
     }
 
     /** What has become of a confirmed caller, without blocking. A database's token is checked through its access. */
@@ -217,6 +220,6 @@ public final class Logins {
 
     /** A Basic challenge would make browsers store the key, and then add it to requests that other sites cause. */
     private static HttpException unauthorized(String message) {
-        return new HttpException(HttpResponseStatus.UNAUTHORIZED, message, Map.of("WWW-Authenticate", "Bearer"));
+        return ApiStatus.UNAUTHORIZED.error(message, Map.of("WWW-Authenticate", "Bearer"));
     }
 }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives the OpenAPI 3.1 document from the endpoints. */
 public final class OpenApi {
@@ -19,10 +21,9 @@ public final class OpenApi {
 
     private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)(?:\\.\\.\\.)?}");
     private static final String JSON_TYPE = "application/json";
-    private static final String ERRORS = "400: invalid request. 401: wrong credentials. 403: not permitted. "
-            + "404: not found. 409: conflicts with the current state or a limit. 413: body too large. "
-            + "429: too many requests or failed logins. 503: not applied, try again. "
-            + "504: the outcome is unknown; 500 likewise.";
+    private static final String ERRORS = Stream.of(ApiStatus.values())
+            .map(status -> status.code() + ": " + status.description())
+            .collect(Collectors.joining(" "));
 
     private final ObjectNode document = JsonNodeFactory.instance.objectNode();
     private final ObjectNode schemas = JsonNodeFactory.instance.objectNode();

@@ -14,6 +14,7 @@ import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.RestoreRecord;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,7 +27,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Upstash's endpoints for the backups of a database, and one that shows the last restore. */
+/**
+ * Backs up and restores one database, with Upstash's routes and one that shows the last restore.
+ *
+ * <p>Creating and restoring wait for the result, and a failure within that time is status 409. After it the answer is
+ * {@code "OK"} with the header {@code Meridian-State: pending}, and the work continues. The header
+ * {@code Meridian-Backup-Id} has the id of a new backup, and {@code Meridian-Warning} names the records of topics that
+ * a backup lacks.
+ */
 public final class BackupEndpoints {
     private static final String BASE = "/v2/redis/";
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
@@ -38,6 +46,7 @@ public final class BackupEndpoints {
 
     private static final long POLL_MILLIS = 20;
 
+    private final NodeClock clock;
     private final DatabaseLookup lookup;
     private final ManagedDatabases databases;
     private final DatabaseBackups backups;
@@ -90,7 +99,9 @@ public final class BackupEndpoints {
             @Doc("The records that its backup lacks.") @Nullable
             String warning) {}
 
-    public BackupEndpoints(DatabaseLookup lookup, ManagedDatabases databases, DatabaseBackups backups) {
+    public BackupEndpoints(
+            DatabaseLookup lookup, ManagedDatabases databases, DatabaseBackups backups, NodeClock clock) {
+        this.clock = clock;
         this.lookup = lookup;
         this.databases = databases;
         this.backups = backups;
@@ -293,16 +304,16 @@ public final class BackupEndpoints {
         return call.header(IDEMPOTENCY_KEY).orElse("");
     }
 
-    private static long deadlineOf(ApiCall call) {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(call.count(WAIT, WAIT_SECONDS), WAIT_SECONDS_MAX));
+    private long deadlineOf(ApiCall call) {
+        return clock.nanos() + TimeUnit.SECONDS.toNanos(Math.min(call.count(WAIT, WAIT_SECONDS), WAIT_SECONDS_MAX));
     }
 
     /** Polls this node's copy of the records until a job has ended or is gone, and returns its last state. */
-    private static <T> Optional<T> await(long deadlineNanos, Supplier<Optional<T>> job, Predicate<T> hasEnded) {
+    private <T> Optional<T> await(long deadlineNanos, Supplier<Optional<T>> job, Predicate<T> hasEnded) {
         Optional<T> now = job.get();
         try {
-            while (now.filter(hasEnded.negate()).isPresent() && System.nanoTime() - deadlineNanos < 0) {
-                Thread.sleep(POLL_MILLIS); // polls: the record store's listeners cannot be removed
+            while (now.filter(hasEnded.negate()).isPresent() && clock.nanos() - deadlineNanos < 0) {
+                clock.sleep(POLL_MILLIS); // polls: the record store's listeners cannot be removed
                 now = job.get();
             }
         } catch (InterruptedException _) {

@@ -15,7 +15,17 @@ import io.meridian.proto.AuditRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 
-/** The routes below {@code /v2/cluster}. None changes anything, and none needs a leader. */
+/**
+ * Shows the cluster to operators. No route changes anything or needs a leader: each answers with what the responding
+ * nodes know.
+ *
+ * <p>{@code status} runs none of the doctor's checks, so it can be polled. For a silent node, {@code status} and
+ * {@code audit} wait 1 s, or 2 s after a minute without requests; {@code doctor} waits 8 s; and {@code moves} waits 4 s
+ * while something runs. A node is silent if it did not answer the serving node, which may be the one that is cut off.
+ *
+ * <p>{@code audit}, and the key names in the doctor's findings, need the role {@code admin}. A node keeps its latest
+ * audit lines only in memory; {@code audit.file} is the lasting record.
+ */
 public final class ClusterEndpoints {
     private static final List<String> AUDIT_KINDS = List.of("order", "command", "login");
     private static final int AUDIT_LINES_DEFAULT = 100;

@@ -21,6 +21,7 @@ import io.meridian.router.diagnostics.DatabaseInspector;
 import io.meridian.router.diagnostics.DatabaseInspector.Answers;
 import io.meridian.router.diagnostics.MergedMonitor;
 import io.meridian.router.listener.ClientPort;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import java.util.List;
@@ -32,8 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The diagnostics routes. They reveal keys and values, so each needs access to the database's data, as a user who may
- * run the command that shows the same on one node.
+ * Shows what a database's clients are doing, on all nodes. The routes reveal keys and values, so the caller's database
+ * user must be allowed to run the command that shows the same on one node.
  */
 public final class DiagnosticsEndpoints {
     private static final String PATH = "/v2/redis/database/{id}/";
@@ -48,6 +49,7 @@ public final class DiagnosticsEndpoints {
     private static final int SEARCH_CHARS_MAX = 200;
     private static final long STOP_SECONDS_MAX = 1;
 
+    private final NodeClock clock;
     private final DataAccess dataAccess;
     private final DatabaseInspector diagnostics;
     private final CommandTable commands;
@@ -68,7 +70,8 @@ public final class DiagnosticsEndpoints {
 
     /** @param audit the node's audit log */
     public DiagnosticsEndpoints(
-            DataAccess dataAccess, DatabaseInspector diagnostics, CommandTable commands, Audit audit) {
+            DataAccess dataAccess, DatabaseInspector diagnostics, CommandTable commands, Audit audit, NodeClock clock) {
+        this.clock = clock;
         this.dataAccess = dataAccess;
         this.diagnostics = diagnostics;
         this.commands = commands;
@@ -179,7 +182,7 @@ public final class DiagnosticsEndpoints {
         record(call, grant, "MONITOR", AuditEvent.Result.DONE);
         // Otherwise nginx holds the events back.
         call.responseHeader("X-Accel-Buffering", "no");
-        EventOutbox events = MonitorStream.start(monitor, () -> mayStillRun(grant, "MONITOR"), () -> isStopping);
+        EventOutbox events = MonitorStream.start(monitor, () -> mayStillRun(grant, "MONITOR"), () -> isStopping, clock);
         openMonitors.add(events);
         var _ = events.closed().thenRun(() -> openMonitors.remove(events));
         return Response.stream(EVENT_STREAM, events);

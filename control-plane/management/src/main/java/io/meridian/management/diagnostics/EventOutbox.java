@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The events of a stream that its client has yet to read. Thread-safe. */
 final class EventOutbox implements BodyStream {
+    /**
+     * Limit (diagnostics): Console: a monitor's unread events | {BYTES_MAX}, plus one event | Their commands are
+     * counted in {@code dropped}
+     */
     static final int BYTES_MAX = 256 << 10;
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();

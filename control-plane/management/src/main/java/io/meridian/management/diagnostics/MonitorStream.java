@@ -4,6 +4,7 @@ package io.meridian.management.diagnostics;
 import io.meridian.management.json.Json;
 import io.meridian.router.diagnostics.MergedMonitor;
 import io.meridian.router.diagnostics.MergedMonitor.Batch;
+import io.meridian.time.NodeClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -23,6 +24,7 @@ final class MonitorStream {
     private static final String STOPPING = "the node is stopping";
     private static final long KEEPALIVE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    private final NodeClock clock;
     private final MergedMonitor monitor;
     private final BooleanSupplier isPermitted;
     private final BooleanSupplier isStopping;
@@ -43,15 +45,18 @@ final class MonitorStream {
         }
     }
 
-    private MonitorStream(MergedMonitor monitor, BooleanSupplier isPermitted, BooleanSupplier isStopping) {
+    private MonitorStream(
+            MergedMonitor monitor, BooleanSupplier isPermitted, BooleanSupplier isStopping, NodeClock clock) {
+        this.clock = clock;
         this.monitor = monitor;
         this.isPermitted = isPermitted;
         this.isStopping = isStopping;
     }
 
     /** Streams until the body is closed, the permission ends or the node stops, and then closes the monitor. */
-    static EventOutbox start(MergedMonitor monitor, BooleanSupplier isPermitted, BooleanSupplier isStopping) {
-        MonitorStream stream = new MonitorStream(monitor, isPermitted, isStopping);
+    static EventOutbox start(
+            MergedMonitor monitor, BooleanSupplier isPermitted, BooleanSupplier isStopping, NodeClock clock) {
+        MonitorStream stream = new MonitorStream(monitor, isPermitted, isStopping, clock);
         Thread.ofVirtual().name("monitor").start(stream::run);
         return stream.outbox;
     }
@@ -69,7 +74,7 @@ final class MonitorStream {
 
     private void relay() throws InterruptedException {
         Batch sent = new Batch(List.of(), 0, List.of(), List.of());
-        long sentNanos = System.nanoTime();
+        long sentNanos = clock.nanos();
         long dropped = 0;
         while (!outbox.isEnded()) {
             Batch batch = monitor.next();
@@ -87,13 +92,13 @@ final class MonitorStream {
                     || dropped > 0
                     || !batch.nodes().equals(sent.nodes())
                     || !batch.missingNodes().equals(sent.missingNodes());
-            if (!hasNews && System.nanoTime() - sentNanos < KEEPALIVE_NANOS) {
+            if (!hasNews && clock.nanos() - sentNanos < KEEPALIVE_NANOS) {
                 continue;
             }
             List<Command> commands = batch.lines().stream().map(Command::of).toList();
             if (outbox.offer(encode("data: ", new Event(commands, dropped, batch.nodes(), batch.missingNodes())))) {
                 sent = batch;
-                sentNanos = System.nanoTime();
+                sentNanos = clock.nanos();
                 dropped = 0;
             } else {
                 dropped += commands.size();

@@ -14,7 +14,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The API keys that were created at run time, stored as {@code api-key/SHA256}. Reads never block. */
+/**
+ * The API keys that were created at run time, stored as {@code api-key/SHA256}. Reads never block.
+ *
+ * <p>Limit (management): API keys of an account or a team | {management.per-owner.api-keys} | 409
+ */
 public final class ApiKeys {
     private static final String PREFIX = "api-key/";
 

@@ -15,6 +15,10 @@ import java.util.function.LongSupplier;
  * <p>A full table forgets the client that failed longest ago, so that it blocks no new client.
  */
 public final class FailedLogins {
+    /**
+     * Limit (management): Wrong keys from one address | {BURST}, and then one every {INTERVAL_NANOS} | 429. Right keys
+     * always work
+     */
     public static final int BURST = 10;
 
     static final int CLIENTS_MAX = 16_384;

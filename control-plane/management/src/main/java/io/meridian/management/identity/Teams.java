@@ -10,7 +10,12 @@ import io.meridian.proto.TeamRecord;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The teams, stored as {@code team/ID}. Reads use the node's copy of the records, and never block. */
+/**
+ * The teams, stored as {@code team/ID}. Reads use the node's copy of the records, and never block.
+ *
+ * <p>Limit (management): Teams | {management.per-owner.teams} per account, with {management.per-owner.members} members
+ * each | 409
+ */
 public final class Teams {
     private static final String PREFIX = "team/";
 

@@ -3,9 +3,7 @@ package io.meridian.management.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -13,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.meridian.http.JsonLimits;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 
@@ -26,22 +25,15 @@ public final class Json {
             new PropertyNamingStrategies.SnakeCaseStrategy();
 
     private static final ObjectMapper MAPPER = mapperFor(STRING_CHARS_MAX);
-    private static final ObjectMapper LONG_STRINGS = mapperFor(Integer.MAX_VALUE);
+    private static final ObjectMapper LONG_STRINGS = mapperFor(JsonLimits.UNLIMITED);
 
     private Json() {}
 
     private static ObjectMapper mapperFor(int stringCharsMax) {
-        return JsonMapper.builder(JsonFactory.builder()
-                        .streamReadConstraints(StreamReadConstraints.builder()
-                                .maxNestingDepth(DEPTH_MAX)
-                                .maxStringLength(stringCharsMax)
-                                .maxNameLength(STRING_CHARS_MAX)
-                                .maxNumberLength(NUMBER_CHARS_MAX)
-                                .build())
+        JsonLimits limits =
+                new JsonLimits(DEPTH_MAX, stringCharsMax, STRING_CHARS_MAX, NUMBER_CHARS_MAX, JsonLimits.UNLIMITED);
+        return JsonMapper.builder(limits.factory()
                         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                        // Otherwise the field names that clients send would stay in a shared table.
-                        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                         .build())
                 .propertyNamingStrategy(NAMES)
                 .defaultPropertyInclusion(

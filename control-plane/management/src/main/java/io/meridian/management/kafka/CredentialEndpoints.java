@@ -28,9 +28,17 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, lists and deletes Kafka credentials. They are part of their database's record, and go with it. */
+/**
+ * Creates, lists and deletes Kafka credentials. A credential is a login for some of a database's topics, and can run no
+ * Redis command. In a path, the id is a {@code credential_id}.
+ *
+ * <p>Credentials are part of their database's record, and are deleted with it. Resetting its password does not affect
+ * them, and {@code ACL} commands neither show nor change them. A configured database must be adopted first.
+ */
 public final class CredentialEndpoints {
+    /** Limit (management): Kafka credentials of a database | {PER_DATABASE_MAX} | 409 */
     private static final int PER_DATABASE_MAX = 32;
+
     private static final int USER_BYTES = 8;
 
     private final DatabaseLookup lookup;
@@ -45,7 +53,9 @@ public final class CredentialEndpoints {
             @Doc("A topic's name, a prefix followed by '*', or '*' for all topics.")
             String topic,
 
-            @Doc("ALL, PRODUCE or CONSUME. ALL may also create, configure and delete these topics.")
+            @Doc("'CONSUME' reads these topics in any consumer group. 'PRODUCE' writes them with any transactional id, "
+                    + "and creates them automatically. 'ALL' does both, and may create, configure and delete them; "
+                    + "with the topic '*', it may also delete consumer groups.")
             String permissions) {}
 
     record KafkaCredential(
@@ -108,7 +118,7 @@ public final class CredentialEndpoints {
                 .setUser("kafka-" + HexFormat.of().formatHex(randomBytes(USER_BYTES)))
                 .setTokenSha256(AccessToken.of(password).sha256())
                 .setScramKeys(ScramKeys.of(Bytes.of(password)).stored())
-                .setCreatedMillis(System.currentTimeMillis())
+                .setCreatedMillis(store.clock().wallMillis())
                 .build();
         KafkaCredential view = viewOf(database, credential, password);
         // The credential may be in effect, and its password cannot be shown again.

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Shows, resets and deletes consumer groups. A group's name may be any text, so it is never part of a path. */
+/**
+ * Shows, resets and deletes consumer groups. A group's name may be any text, so it is never part of a path. A change
+ * gets 409 while the group has members.
+ */
 public record GroupEndpoints(TopicAccess access) {
     private static final String NAME = "The group's name. It is required.";
     static final String LAG = "The offsets after the committed ones, in the partitions that have a commit.";

@@ -26,14 +26,31 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a partition's records page by page, and produces one. Keys, values and headers are base64. */
+/**
+ * Reads a partition's records page by page, and produces one. The id is a {@code topic_id}. Keys, values and headers
+ * are base64, and long ones are truncated.
+ *
+ * <p>A page has room for at least one record, but may be empty in a long gap from compaction or aborted transactions;
+ * continue with the next one. An offset outside a partition stands for its nearest end.
+ */
 public record RecordEndpoints(TopicAccess access) {
     private static final String PATH = BASE + "topic/{id}/records";
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final int RECORDS_DEFAULT = 50;
+    /**
+     * Limit (management): Page of records | {RECORDS_MAX} records, {ManagedRecords.FETCH_BYTES_MAX} of stored records
+     * or {ManagedRecords.PAGE_BYTES_MAX} of JSON, but at least one record | The next page continues
+     */
     private static final int RECORDS_MAX = 500;
+
     private static final int VALUE_BYTES_DEFAULT = 4 << 10;
+    /**
+     * Limit (management): Record in a page | {KEY_BYTES_MAX} of its key; {VALUE_BYTES_DEFAULT} of its value, or up to
+     * {ManagedRecords.PAGE_BYTES_MAX} with {@code value_bytes}; {HEADERS_MAX} headers, with {HEADER_BYTES_MAX} of each
+     * name and value | Truncated; {@code value_from} selects another part of the value
+     */
     private static final int KEY_BYTES_MAX = 4 << 10;
+
     private static final int HEADERS_MAX = 64;
     private static final int HEADER_BYTES_MAX = 1 << 10;
 

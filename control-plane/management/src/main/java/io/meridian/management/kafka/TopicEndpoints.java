@@ -22,7 +22,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, creates, shows, configures and deletes topics, with Upstash's paths and fields. */
+/**
+ * Lists, creates, shows, configures and deletes topics, with Upstash's paths and fields. Below {@code topic/} and
+ * {@code update-topic/}, the id is a {@code topic_id}: the {@code database_id}, a dot and the topic's name.
+ *
+ * <p>The routes for topics, records and consumer groups need no Kafka port. The caller acts as a database user, with
+ * that user's rights to topics, and each request counts as usage and wakes the database. A read-only key or token
+ * changes nothing, not even a group's offsets. Reads are linearizable. Offsets are decimal strings, so that JavaScript
+ * keeps them exact.
+ *
+ * <p>Changes of topics and groups go to the node's audit log and, unless a database's token made them, to the owner's.
+ */
 public record TopicEndpoints(TopicAccess access) {
     static final String RETENTION_TIME = "retention.ms: in milliseconds, or -1 for no limit.";
     static final String RETENTION_SIZE = "retention.bytes: of each partition, or -1 for no limit.";
@@ -120,7 +130,9 @@ public record TopicEndpoints(TopicAccess access) {
                 named("getKafkaTopic", "Shows a topic.")
                         .at(HttpMethod.GET, BASE + "topic/{id}")
                         .returns(KafkaTopic.class, this::show),
-                named("updateKafkaTopic", "Changes a topic's configs, or adds partitions.")
+                named(
+                                "updateKafkaTopic",
+                                "Changes a topic's configs, or adds partitions. Both are checked first, but are two writes.")
                         .at(HttpMethod.POST, BASE + "update-topic/{id}")
                         .returns(UpdateKafkaTopic.class, KafkaTopic.class, this::update),
                 named("deleteKafkaTopic", "Deletes a topic, with its records and the groups' offsets in it.")

@@ -14,6 +14,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
+import io.meridian.time.NodeClock;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,10 +25,12 @@ import java.util.function.Function;
  * with {@link Permission#USE_DATA}.
  */
 public final class DataAccess {
+    private final NodeClock clock;
     private final DatabaseLookup lookup;
     private final Credentials credentials;
 
-    public DataAccess(DatabaseLookup lookup, Credentials credentials) {
+    public DataAccess(DatabaseLookup lookup, Credentials credentials, NodeClock clock) {
+        this.clock = clock;
         this.lookup = lookup;
         this.credentials = credentials;
     }
@@ -99,7 +102,7 @@ public final class DataAccess {
                         .orElseThrow(() ->
                                 ApiErrors.forbidden("the key is read-only, and the database has no read-only user"))
                 : standardUserOf(database);
-        return Lookups.await(() -> credentials.openAs(database.id(), user))
+        return Lookups.await(() -> credentials.openAs(database.id(), user), clock)
                 .map(access -> call.principal().isReadOnly() ? credentials.forReadOnlyKey(access) : access)
                 .orElseThrow(() -> ApiErrors.forbidden("ACL commands have disabled the database's user '" + user
                         + "': enable it again, or reset the database's tokens"));

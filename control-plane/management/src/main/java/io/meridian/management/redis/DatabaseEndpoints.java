@@ -22,7 +22,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, lists, shows, updates and deletes databases. */
+/**
+ * Creates, lists, shows, updates and deletes databases. None of this wakes a database, except to move it.
+ *
+ * <p>A creation is safe to repeat with the same {@code Idempotency-Key} and name: it returns the database of the first
+ * request, even if that was renamed, and ignores the other fields. It gets 409 if the database has another owner now,
+ * or was deleted in the last 24 hours. If a failover has lost the first request, it creates a new database, and the
+ * cluster drops the unused one.
+ *
+ * <p>Only a node with a token key shows tokens again, and has signing keys. No account sees the databases of the
+ * configuration files; adopt one to change it here.
+ */
 public final class DatabaseEndpoints {
     static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final String GLOBAL = "global";
@@ -48,38 +58,43 @@ public final class DatabaseEndpoints {
             @Doc("The other regions that get replicas.") @Nullable
             List<String> readRegions,
 
-            @Nullable String plan,
+            @Doc("A named set of limits; by default the cluster's default plan.") @Nullable
+            String plan,
 
             @Doc("Turns on the policy allkeys-lru.") @Nullable
             Boolean eviction,
 
-            @Nullable Long budget,
+            @Doc("The monthly spending limit; 0 for none. It has no effect without prices.") @Nullable
+            Long budget,
 
             @Doc("Makes both default consistency levels linearizable.") @Nullable
             Boolean consistent,
 
-            @Doc("Has no effect; likewise the next three.") @Nullable
-            Boolean tls,
+            @Doc("Has no effect.") @Nullable Boolean tls,
 
-            @Nullable Boolean multizone,
-            @Nullable Boolean autoUpgrade,
-            @Nullable Boolean prodPackEnabled,
-            @Doc("Differences from the plan.") @Nullable DatabaseLimits limits,
+            @Doc("Has no effect.") @Nullable Boolean multizone,
+            @Doc("Has no effect.") @Nullable Boolean autoUpgrade,
+            @Doc("Has no effect.") @Nullable Boolean prodPackEnabled,
+
+            @Doc("Differences from the plan. Only an operator may exceed it.") @Nullable
+            DatabaseLimits limits,
 
             @Doc("As in Redis; overrides 'eviction'.") @Nullable
             String evictionPolicy,
 
-            @Nullable DefaultConsistency consistency,
+            @Doc("The default levels of reads.") @Nullable DefaultConsistency consistency,
 
             @Doc("Gives it a Raft group of its own.") @Nullable
             Boolean dedicated,
 
-            @Nullable List<String> allowedIps,
+            @Doc("The only addresses and CIDR blocks from which it may be used.") @Nullable
+            List<String> allowedIps,
 
             @Doc("Another spelling of 'allowed_ips'.") @Nullable
             List<String> allowedIpRanges,
 
-            @Nullable Boolean requiresSignature,
+            @Doc("Accepts only signed REST requests.") @Nullable
+            Boolean requiresSignature,
 
             @Doc("The team that gets it. Needs a key of that team, or an operator.") @Nullable
             String teamId,
@@ -89,29 +104,46 @@ public final class DatabaseEndpoints {
 
     /** An absent field stays as it is. */
     record UpdateDatabase(
-            @Nullable String databaseName,
+            @Doc("Its new label. Addresses and tokens stay.") @Nullable
+            String databaseName,
 
             @Doc("Another spelling of 'database_name'.") @Nullable
             String name,
 
-            @Nullable String primaryRegion,
-            @Nullable List<String> readRegions,
+            @Doc("A region's name or alias. The database moves there.") @Nullable
+            String primaryRegion,
+
+            @Doc("The whole new set of other regions that get replicas.") @Nullable
+            List<String> readRegions,
 
             @Doc("Replaces all limits by the plan's, before 'limits' is applied.") @Nullable
             String plan,
 
-            @Nullable Boolean eviction,
-            @Nullable Long budget,
-            @Nullable DatabaseLimits limits,
-            @Nullable String evictionPolicy,
-            @Nullable DefaultConsistency consistency,
-            @Nullable Boolean dedicated,
-            @Nullable List<String> allowedIps,
+            @Doc("Turning it on selects allkeys-lru, unless the policy already evicts.") @Nullable
+            Boolean eviction,
+
+            @Doc("The monthly spending limit; 0 for none. It has no effect without prices.") @Nullable
+            Long budget,
+
+            @Doc("Differences from the plan. Only an operator may exceed it.") @Nullable
+            DatabaseLimits limits,
+
+            @Doc("As in Redis; overrides 'eviction'.") @Nullable
+            String evictionPolicy,
+
+            @Doc("The default levels of reads.") @Nullable DefaultConsistency consistency,
+
+            @Doc("Gives it a Raft group of its own.") @Nullable
+            Boolean dedicated,
+
+            @Doc("The only addresses and CIDR blocks from which it may be used.") @Nullable
+            List<String> allowedIps,
 
             @Doc("Another spelling of 'allowed_ips'.") @Nullable
             List<String> allowedIpRanges,
 
-            @Nullable Boolean requiresSignature,
+            @Doc("Accepts only signed REST requests.") @Nullable
+            Boolean requiresSignature,
 
             @Doc("The topics that the read-only token may read: none, ordinary, or all, which includes change feeds.")
             @Nullable

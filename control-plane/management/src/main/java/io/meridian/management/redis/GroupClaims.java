@@ -51,7 +51,7 @@ final class GroupClaims {
 
     /** Claims the group for a database that has no record yet; {@link #settle} must follow. Blocks. */
     void begin(String account, String uuid) {
-        store.change(batch -> add(batch, account, uuid, System.currentTimeMillis() + PENDING_MILLIS));
+        store.change(batch -> add(batch, account, uuid, store.clock().wallMillis() + PENDING_MILLIS));
     }
 
     /** Claims the group in the transaction that makes an existing database dedicated. */
@@ -76,7 +76,7 @@ final class GroupClaims {
     private long groupsOf(Map.Entry<String, Long> claim) {
         return Math.max(
                 locations.countGroupsDedicatedTo(claim.getKey()),
-                claim.getValue() > System.currentTimeMillis() ? 1 : 0);
+                claim.getValue() > store.clock().wallMillis() ? 1 : 0);
     }
 
     private boolean isDedicated(String uuid) {

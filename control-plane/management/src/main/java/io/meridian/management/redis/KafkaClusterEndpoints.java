@@ -12,7 +12,10 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Upstash's endpoints for Kafka clusters. A cluster is a database, so each change is one of that database. */
+/**
+ * Upstash's routes for Kafka clusters. A cluster is a database, and has the {@code database_id} as its
+ * {@code cluster_id}, so <b>each change also applies to the Redis database and its queue</b>.
+ */
 public record KafkaClusterEndpoints(DatabaseLookup lookup, DatabaseChanges changes, DatabaseViews views, Plans plans) {
     private static final String BASE = "/v2/kafka/";
 

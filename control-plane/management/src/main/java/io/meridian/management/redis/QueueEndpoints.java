@@ -12,7 +12,13 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** Mounts each database's QStash API below its path, as {@link RestEndpoints} does for its commands. */
+/**
+ * Mounts each database's QStash API below its path, for the same callers as its REST API.
+ *
+ * <p>A read-only key acts as {@code queue_ro}, or as the read-only user of a configured or adopted database, and may
+ * read everything but the signing keys. A created database's {@code read_only_rest_token} may be public, and gets 403.
+ * Workflow webhooks are served only on the REST port.
+ */
 public record QueueEndpoints(DataAccess access, RestEndpoints.Frontend frontend) {
     private static final String PATH = "/v2/redis/database/{id}/qstash/{path...}";
 

@@ -13,7 +13,12 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Upstash's endpoints for QStash users. A user is a database's queue, so each change is one of that database. */
+/**
+ * Upstash's routes for QStash users. A user is a database's queue, and has the {@code database_id} as its {@code id},
+ * so <b>each change also applies to the Redis database</b>. No route wakes a database.
+ *
+ * <p>A node without a token key shows the tokens only in the result of a rotation.
+ */
 public record QueueUserEndpoints(
         DatabaseLookup lookup, DatabaseChanges changes, SettingEndpoints settings, QueueUsers users, Plans plans) {
     private static final String BASE = "/v2/qstash/";

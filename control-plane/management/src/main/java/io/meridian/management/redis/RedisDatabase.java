@@ -20,7 +20,9 @@ public record RedisDatabase(
         @Doc("As its creator spelled it; empty if 'region' names it.")
         String primaryRegion,
 
+        @Doc("While a change of regions is pending, this and 'primary_region' show its target.")
         List<String> readRegions,
+
         List<String> primaryMembers,
         List<String> allMembers,
         @Doc("The host for Redis clients.") String endpoint,
@@ -91,10 +93,15 @@ public record RedisDatabase(
         @Doc("The cluster's own name for the primary region.")
         String homeRegion,
 
-        @Doc("For Redis clients, without credentials.") String redisUrl,
-        String restUrl,
+        @Doc("For Redis clients, without credentials. It comes from the home region's 'redis-url', or else "
+                + "from the cluster's, or else from the answering node. With 'management.domain', the host is the "
+                + "database's own.")
+        String redisUrl,
 
-        @Doc("The bootstrap servers for Kafka clients, each as host:port; empty if the node knows no broker.")
+        @Doc("For REST clients; chosen like 'redis_url'.") String restUrl,
+
+        @Doc("The bootstrap servers for Kafka clients, each as host:port: those of the home region, or else "
+                + "of the answering node. Empty if it knows no broker.")
         List<String> kafkaEndpoints,
 
         @Doc("Whether Kafka clients use TLS.") boolean kafkaTls,
@@ -118,9 +125,14 @@ public record RedisDatabase(
         String readOnlyTopics,
 
         @Nullable String signingKeyId,
-        @Nullable String signingKey,
+
+        @Doc("For signed REST requests of the standard user.") @Nullable
+        String signingKey,
+
         @Nullable String readOnlySigningKeyId,
-        @Nullable String readOnlySigningKey,
+
+        @Doc("For signed REST requests of the read-only user.") @Nullable
+        String readOnlySigningKey,
 
         @Doc("The tokens of an adopted database's further users, by name.") @Nullable
         Map<String, String> userTokens,

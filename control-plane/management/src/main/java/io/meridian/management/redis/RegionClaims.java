@@ -55,7 +55,7 @@ final class RegionClaims {
 
     /** Claims the group for a placement, or throws if the account is at its limit. */
     void add(RecordBatch batch, String account, PlacementRecord placement) {
-        long now = System.currentTimeMillis();
+        long now = directory.store().clock().wallMillis();
         Set<String> owners = Stream.concat(
                         Stream.of(account), directory.teams().of(account).map(team -> Owners.ofTeam(team.getId())))
                 .collect(Collectors.toSet());

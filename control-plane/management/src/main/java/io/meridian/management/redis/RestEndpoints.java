@@ -10,7 +10,22 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Optional;
 
-/** Mounts each database's REST API below its path, so that a browser needs only one origin and one credential. */
+/**
+ * Mounts each database's REST API below its path, so that a browser needs only one origin and one credential. The
+ * commands count as usage, and wake the database.
+ *
+ * <p>A key or an operator acts as the user {@code default}, and a token as its own user. A read-only key acts as
+ * {@code default_ro}: whatever that user's ACL says, it may run {@code SCAN}, and no command that writes, publishes or
+ * administers. If a configured database has no user of that name, its first user of that kind stands in. A missing or
+ * disabled user gives 403.
+ *
+ * <p>Unlike on the REST port, credentials go only in {@code Authorization}, and there are no signatures, CORS headers
+ * or HTTP pipelining. Each request has its own session, so send back {@code Upstash-Sync-Token} to read your writes.
+ *
+ * <p>Event streams and blocked commands end within half a second after the node learns that their key was revoked, or
+ * that the database has another owner. A key's request that a token rotation or a new allow-list overtakes gets 503 and
+ * is not run; send it again.
+ */
 public final class RestEndpoints {
     private static final String BASE = "/v2/redis/database/{id}/rest";
     private static final List<String> REPLIES = List.of("application/json", "application/octet-stream");

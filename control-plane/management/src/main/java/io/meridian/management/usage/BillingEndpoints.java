@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The routes for daily usage and monthly statements. */
+/** Reports daily usage and monthly statements. */
 public final class BillingEndpoints {
     private static final String MONTH_DOC =
             "As in 2027-01, in UTC; the default is the current month. The two before it are kept.";

@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Upstash's statistics route. */
+/** Reports a database's time series for charts, with Upstash's route and fields. */
 public final class StatisticsEndpoints {
     /** Go's default format of a time, which omits a fraction of zero. */
     private static final DateTimeFormatter GO_TIME = DateTimeFormatter.ofPattern(

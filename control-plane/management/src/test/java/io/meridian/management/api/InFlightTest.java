@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.management.identity.Quota;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class InFlightTest {
     private static final int PER_ACCOUNT = Quota.ofAccount("any").requestsMax();
 
-    private final InFlight inFlight = new InFlight(InFlight.TOTAL_MAX);
+    private final InFlight inFlight = new InFlight(InFlight.TOTAL_MAX, NodeClock.ofSystem());
 
     private static List<Quota> account(String name) {
         return List.of(Quota.ofAccount(name));

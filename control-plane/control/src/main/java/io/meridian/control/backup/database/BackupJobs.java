@@ -3,8 +3,8 @@ package io.meridian.control.backup.database;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.meridian.control.catalog.DatabaseRecords;
-import io.meridian.control.common.ControlException;
 import io.meridian.control.common.LeaderTasks;
+import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.doctor.Finding;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
@@ -16,21 +16,13 @@ import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.RestoreRecord;
-import io.meridian.rpc.Backoff;
 import io.meridian.store.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out pending backups, restores and deletions. Its only state is in the records and in the groups, so after an
@@ -40,12 +32,16 @@ import org.slf4j.LoggerFactory;
  * metadata group's leader requests daily backups, and deletes files.
  */
 final class BackupJobs implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
-
-    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(250), Duration.ofSeconds(15));
-
-    /** A backup or a restore that keeps failing is given up after this many attempts by one node: about a minute. */
+    /**
+     * Limit (management): Backup or restore of one database | {ATTEMPTS_MAX} attempts per leader; {PENDING_MILLIS_MAX}
+     * for a backup | It fails
+     */
     private static final int ATTEMPTS_MAX = 10;
+
+    /** A backup or a restore that keeps failing on one node is given up after about a minute. */
+    private static final RetryPolicy RETRIES = RetryPolicy.exponential(Duration.ofMillis(250), Duration.ofSeconds(15))
+            .reportedAfter(4)
+            .givenUpAfter(ATTEMPTS_MAX);
 
     /** A backup that no leader has finished by then has failed. */
     private static final long PENDING_MILLIS_MAX = TimeUnit.HOURS.toMillis(6);
@@ -53,68 +49,45 @@ final class BackupJobs implements AutoCloseable {
     /** Each job that reads or writes files buffers a few chunks and a value. */
     private static final int CONCURRENT_JOBS_MAX = 2;
 
-    private static final int REPORTED_FAILURES = 4;
     private static final int FINDINGS_MAX = 10;
 
     private final JobContext context;
     private final DailyBackups daily;
-    private final LeaderTasks tasks = new LeaderTasks();
+    private final LeaderTasks tasks;
     private final Semaphore writing = new Semaphore(CONCURRENT_JOBS_MAX, true);
     private final Semaphore restoring = new Semaphore(CONCURRENT_JOBS_MAX, true);
-    private final Runnable tickSoon;
-    // By the name of a job that has failed here, for as long as it is due.
-    private final Map<String, Retry> retries = new ConcurrentHashMap<>();
-
-    private record Retry(int failures, long dueNanos, String error) {}
-
-    /**
-     * A unit of work that is due on this node.
-     *
-     * @param task the name of its thread, which runs one job at a time
-     * @param giveUp receives the error if the work cannot succeed
-     */
-    private record Job(
-            String task, String name, BooleanSupplier isOwn, LeaderTasks.Task work, Consumer<String> giveUp) {}
+    private final JobAttempts jobs;
 
     /** @param tickSoon has {@link #tick} called without delay */
     BackupJobs(JobContext context, Runnable tickSoon) {
+        this.tasks = new LeaderTasks(context.clock());
         this.context = context;
         this.daily = new DailyBackups(context);
-        this.tickSoon = tickSoon;
+        this.jobs = new JobAttempts(tasks, RETRIES, context.clock(), tickSoon);
     }
 
     /** Starts the work that is due. Takes time per unfinished job and per group, not per database. One thread. */
     void tick() {
         Optional<Replica> metadata = context.leading(context.groups().metadataGroup());
-        List<Job> jobs = new ArrayList<>();
         context.lists().unfinished().forEach((database, list) -> {
-            context.layoutOf(database).ifPresent(layout -> addWork(database, list, layout, jobs));
-            addCleanup(database, list, metadata.isPresent(), jobs);
+            context.layoutOf(database).ifPresent(layout -> startWork(database, list, layout));
+            startCleanups(database, list, metadata.isPresent());
         });
-        context.store().replicas().stream()
-                .filter(Replica::isLeader)
-                .forEach(replica -> addLostRestores(replica, jobs));
+        context.store().replicas().stream().filter(Replica::isLeader).forEach(this::recoverLostRestores);
         if (metadata.isEmpty() || !context.storage().isConfigured()) {
             daily.reset();
         } else if (daily.hasWork()) {
-            jobs.add(new Job(
-                    "daily-backups", "the daily backups", metadata.get()::isLeader, _ -> daily.step(), _ -> {}));
+            jobs.startIfDue("daily-backups", "the daily backups", metadata.get()::isLeader, _ -> daily.step(), _ -> {});
         }
-        retries.keySet().retainAll(jobs.stream().map(Job::name).collect(Collectors.toSet()));
-        for (Job job : jobs) {
-            Retry retry = retries.get(job.name());
-            if (retry == null || System.nanoTime() - retry.dueNanos() >= 0) {
-                tasks.runWhile(job.task(), job.isOwn(), tenure -> run(job, tenure));
-            }
-        }
+        jobs.endTick();
     }
 
-    private void addWork(int database, BackupListRecord list, Layout layout, List<Job> jobs) {
+    private void startWork(int database, BackupListRecord list, Layout layout) {
         BackupLists.in(list, BackupRecord.State.PENDING)
                 .forEach(backup -> layout.groups().stream()
                         .filter(group -> PartWriter.lacksPart(backup, layout, group))
                         .flatMap(group -> context.leading(group).stream())
-                        .forEach(replica -> jobs.add(new Job(
+                        .forEach(replica -> jobs.startIfDue(
                                 "database-backup-" + replica.group(),
                                 "backup " + backup.getId() + " of " + nameOf(database) + " in group " + replica.group(),
                                 replica::isLeader,
@@ -123,11 +96,11 @@ final class BackupJobs implements AutoCloseable {
                                         tenure ->
                                                 new PartWriter(context, replica, database, backup, tenure).run(layout)),
                                 error -> context.lists()
-                                        .change(database, now -> BackupLists.failed(now, backup.getId(), error))))));
+                                        .change(database, now -> BackupLists.failed(now, backup.getId(), error)))));
         if (BackupLists.isRestoring(list)) {
             RestoreRecord restore = list.getRestore();
             context.leading(layout.main())
-                    .ifPresent(replica -> jobs.add(new Job(
+                    .ifPresent(replica -> jobs.startIfDue(
                             "database-restore-" + replica.group(),
                             "the restore " + Long.toHexString(restore.getId()) + " into " + nameOf(database),
                             replica::isLeader,
@@ -136,7 +109,7 @@ final class BackupJobs implements AutoCloseable {
                                     tenure -> new RestoreAttempt(context, replica, database, layout, restore, tenure)
                                             .run()),
                             error -> new RestoreAttempt(context, replica, database, layout, restore, replica::isLeader)
-                                    .giveUp(error))));
+                                    .giveUp(error)));
         }
     }
 
@@ -159,7 +132,7 @@ final class BackupJobs implements AutoCloseable {
         };
     }
 
-    private void addCleanup(int database, BackupListRecord list, boolean leadsMetadata, List<Job> jobs) {
+    private void startCleanups(int database, BackupListRecord list, boolean leadsMetadata) {
         for (BackupRecord backup : list.getBackupsList()) {
             String name = "backup " + backup.getId() + " of " + nameOf(database);
             boolean isWriter = backup.getPartsList().stream()
@@ -167,20 +140,20 @@ final class BackupJobs implements AutoCloseable {
             if (backup.getState() == BackupRecord.State.DELETING
                     && (leadsMetadata || isWriter)
                     && !context.lists().isBeingRestored(backup.getId())) {
-                jobs.add(cleanup("the deletion of " + name, _ -> deleteFiles(database, backup)));
+                startCleanup("the deletion of " + name, _ -> deleteFiles(database, backup));
             } else if (backup.getState() == BackupRecord.State.PENDING
                     && leadsMetadata
-                    && context.clock().millis() - backup.getCreatedMillis() > PENDING_MILLIS_MAX) {
+                    && context.clock().wallMillis() - backup.getCreatedMillis() > PENDING_MILLIS_MAX) {
                 String error = "the leaders of the database's groups did not finish it in time";
-                jobs.add(cleanup(
+                startCleanup(
                         "the timeout of " + name,
-                        _ -> context.lists().change(database, now -> BackupLists.failed(now, backup.getId(), error))));
+                        _ -> context.lists().change(database, now -> BackupLists.failed(now, backup.getId(), error)));
             }
         }
     }
 
-    private static Job cleanup(String name, LeaderTasks.Task work) {
-        return new Job("database-backup-cleanup", name, () -> true, work, _ -> {});
+    private void startCleanup(String name, LeaderTasks.Task work) {
+        jobs.startIfDue("database-backup-cleanup", name, () -> true, work, _ -> {});
     }
 
     /**
@@ -220,7 +193,7 @@ final class BackupJobs implements AutoCloseable {
     }
 
     /** Finds the locks without a pending restore, which a failover or a restore of the cluster can leave behind. */
-    private void addLostRestores(Replica replica, List<Job> jobs) {
+    private void recoverLostRestores(Replica replica) {
         List<Integer> locked = new ArrayList<>();
         Command.Query query = keys -> {
             locked.addAll(keys.restoreLocks().held());
@@ -230,12 +203,12 @@ final class BackupJobs implements AutoCloseable {
         for (int database : locked) {
             if (!BackupLists.isRestoring(context.lists().of(database))
                     && context.layoutOf(database).isPresent()) {
-                jobs.add(new Job(
+                jobs.startIfDue(
                         "database-restore-" + replica.group(),
                         "the lost restore into " + nameOf(database),
                         replica::isLeader,
                         _ -> recoverRestore(replica.group(), database),
-                        _ -> {}));
+                        _ -> {});
             }
         }
     }
@@ -270,45 +243,14 @@ final class BackupJobs implements AutoCloseable {
         }
     }
 
-    private void run(Job job, LeaderTasks.Tenure tenure) throws InterruptedException {
-        try {
-            job.work().run(tenure);
-            retries.remove(job.name());
-        } catch (RuntimeException | OutOfMemoryError failed) { // An attempt's buffers are free again.
-            if (tenure.isHeld()) {
-                recordFailure(job, JobException.of(failed));
-            }
-        }
-        tickSoon.run();
-    }
-
-    private void recordFailure(Job job, JobException failure) {
-        Retry last = retries.getOrDefault(job.name(), new Retry(0, 0, ""));
-        int failures = last.failures() + 1;
-        retries.put(
-                job.name(),
-                new Retry(failures, System.nanoTime() + BACKOFF.delayNanos(last.failures(), 0), failure.getMessage()));
-        if (!failure.getMessage().equals(last.error())) {
-            LOG.warn("{} has failed: {}", job.name(), failure.getMessage(), failure.getCause());
-        }
-        try {
-            if (failure.isPermanent() || failures >= ATTEMPTS_MAX) {
-                job.giveUp().accept(failure.getMessage());
-            }
-        } catch (ControlException | JobException unavailable) {
-            LOG.debug("the failure of {} cannot be recorded yet: {}", job.name(), unavailable.getMessage());
-        }
-    }
-
     /** Some of the jobs that keep failing on this node, for the doctor. */
     List<Finding> findings() {
-        return retries.entrySet().stream()
-                .filter(retry -> retry.getValue().failures() >= REPORTED_FAILURES)
+        return jobs.failingJobs().entrySet().stream()
                 .limit(FINDINGS_MAX)
-                .map(retry -> new Finding(
+                .map(job -> new Finding(
                         Finding.Severity.WARNING,
                         "backup-fails",
-                        retry.getKey() + " keeps failing: " + retry.getValue().error(),
+                        job.getKey() + " keeps failing: " + job.getValue(),
                         "Fix that problem. A database refuses its clients while a restore holds its lock."))
                 .toList();
     }

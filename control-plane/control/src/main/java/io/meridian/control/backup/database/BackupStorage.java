@@ -18,7 +18,7 @@ import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.HeldSegments;
 import io.meridian.store.backup.PartsStream;
 import io.meridian.store.backup.SegmentUpload;
-import io.meridian.store.backup.SharedSegments;
+import io.meridian.store.backup.SharedFiles;
 import io.meridian.store.backup.StoredSegment;
 import io.meridian.store.backup.Target;
 import io.meridian.store.backup.UnusableException;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * cluster/_databases/uuid/backup/file-n          the chunks of a part, each with a checksum; see GroupFiles
  *                               /file-segments   the part's segments, if it has any
- *                        /segments/upload-n      their pieces, which the database's backups share; see SharedSegments
+ *                        /segments/upload-n      their pieces, which the database's backups share; see SharedFiles
  *                   /_nodes/node                 shows that the node uses this storage
  * </pre>
  */
@@ -116,13 +116,13 @@ final class BackupStorage implements AutoCloseable {
         return folder(backup.getCluster(), backup.getDatabase() + "/" + backup.getId());
     }
 
-    private SharedSegments segmentsOf(BackupRecord backup) {
-        return SharedSegments.ofDatabase(folder(backup.getCluster(), backup.getDatabase()));
+    private SharedFiles<StoredSegment> segmentsOf(BackupRecord backup) {
+        return StoredSegment.ofDatabase(folder(backup.getCluster(), backup.getDatabase()));
     }
 
     /** The name of a part's list of segments in the folder of its backup. */
     private static String listOf(String file) {
-        return file + "-" + SharedSegments.LIST;
+        return file + "-" + StoredSegment.LIST;
     }
 
     private JobException unavailable(String verb, IOException failed) {
@@ -266,7 +266,7 @@ final class BackupStorage implements AutoCloseable {
         ValueCheck values = new ValueCheck(
                 level, Runtime.getRuntime().maxMemory() / HEAP_PER_VALUE, level >= FeatureLevels.LEVEL_4);
         try {
-            SharedSegments shared = segmentsOf(backup);
+            SharedFiles<StoredSegment> shared = segmentsOf(backup);
             boolean lacksRecords = part.getLostBytes() > 0;
             if (lacksRecords && level < FeatureLevels.LEVEL_4) {
                 throw JobException.permanent("a backup that lacks records can be restored only from feature level 4");

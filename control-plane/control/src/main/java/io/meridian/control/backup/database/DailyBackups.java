@@ -63,7 +63,7 @@ final class DailyBackups {
     }
 
     synchronized boolean hasWork() {
-        long nowMillis = context.clock().millis();
+        long nowMillis = context.clock().wallMillis();
         LocalDate today = LocalDate.ofInstant(Instant.ofEpochMilli(nowMillis), ZoneOffset.UTC);
         if (!today.equals(day)) {
             day = today;

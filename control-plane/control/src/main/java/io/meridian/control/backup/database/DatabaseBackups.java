@@ -20,7 +20,6 @@ import io.meridian.proto.RestoreRecord;
 import io.meridian.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists, creates, restores and deletes the backups of managed databases, on any node (docs/database-backups.md).
+ * Lists, creates, restores and deletes the backups of managed databases, on any node (docs/guides/databases.md).
  *
  * <p>A request only changes the database's record; the leaders of its groups do the work. Nobody's rights are checked
  * here. Thread-safe; methods that change something block, and throw {@link ControlException}.
@@ -64,11 +63,8 @@ public final class DatabaseBackups implements AutoCloseable {
 
     /**
      * The parts of a node that backups use.
-     *
-     * @param clock dates the backups, and decides when a day starts
      */
-    public record Parts(
-            Store store, GroupCalls groups, RecordStore records, ManagedDatabases databases, InstantSource clock) {}
+    public record Parts(Store store, GroupCalls groups, RecordStore records, ManagedDatabases databases) {}
 
     /** Call this before the catalog's reconciler starts, because it adds a drop hook. */
     public DatabaseBackups(ControlConfig config, Optional<BackupSettings> settings, Parts node) {
@@ -85,7 +81,7 @@ public final class DatabaseBackups implements AutoCloseable {
                         config.cluster(),
                         config.node().name(),
                         config.data()),
-                node.clock(),
+                node.store().clock(),
                 Math.clamp(days, 1, DAILY_KEPT_MAX));
         this.jobs = new BackupJobs(context, tickSoon);
         node.databases().beforeDrop(this::deleteAll);
@@ -214,7 +210,7 @@ public final class DatabaseBackups implements AutoCloseable {
                         list,
                         old -> old.getState() == BackupRecord.State.FAILED && old.getIsDaily() == backup.getIsDaily())
                 .toBuilder()
-                .addBackups(backup.setCreatedMillis(context.clock().millis())
+                .addBackups(backup.setCreatedMillis(context.clock().wallMillis())
                         .setCluster(context.storage().cluster())
                         .setDatabase(database.getUuid()))
                 .build();
@@ -240,7 +236,7 @@ public final class DatabaseBackups implements AutoCloseable {
             check.run(record, backup, batch);
             RestoreRecord.Builder restore = RestoreRecord.newBuilder()
                     .setId(id)
-                    .setRequestedMillis(context.clock().millis())
+                    .setRequestedMillis(context.clock().wallMillis())
                     .setBackup(backup);
             BackupLists.write(
                     batch, record.getId(), list.toBuilder().setRestore(restore).build());

@@ -11,7 +11,7 @@ import io.meridian.proto.BackupRecord;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
-import java.time.InstantSource;
+import io.meridian.time.NodeClock;
 import java.util.Optional;
 
 /**
@@ -26,7 +26,7 @@ record JobContext(
         DatabaseRecords databases,
         BackupLists lists,
         BackupStorage storage,
-        InstantSource clock,
+        NodeClock clock,
         int dailyKept) {
     /** The groups that have a database's keys, as far as this node knows; empty unless the database is active. */
     Optional<Layout> layoutOf(int database) {

@@ -14,10 +14,11 @@ import io.meridian.router.route.InternalProposer;
 import io.meridian.store.Replica;
 import io.meridian.store.backup.HeldSegments;
 import io.meridian.store.state.DatabaseWalk;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,10 +30,11 @@ final class PartWriter {
     private static final Logger LOG = LoggerFactory.getLogger(PartWriter.class);
 
     /** How long the replica may take to apply the acknowledged writes, and to finish a snapshot or another walk. */
-    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration WAIT = Duration.ofSeconds(10);
 
     private static final long PAUSE_MILLIS = 5;
 
+    private final NodeClock clock;
     private final JobContext context;
     private final Replica replica;
     private final int database;
@@ -40,6 +42,7 @@ final class PartWriter {
     private final LeaderTasks.Tenure tenure;
 
     PartWriter(JobContext context, Replica replica, int database, BackupRecord backup, LeaderTasks.Tenure tenure) {
+        this.clock = context.clock();
         this.context = context;
         this.replica = replica;
         this.database = database;
@@ -112,10 +115,14 @@ final class PartWriter {
         if (LockCalls.lockIn(status).isHeld()) {
             throw JobException.retryable("a backup is being restored into the database");
         }
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanos();
         while (replica.appliedIndex() < status.entry().index()
                 || replica.epoch() != status.entry().epoch()) {
-            pause(startNanos, "has not caught up");
+            requireWanted();
+            if (clock.nanos() - startNanos > WAIT.toNanos()) {
+                throw timedOut("has not caught up");
+            }
+            clock.sleep(PAUSE_MILLIS); // polls: a replica does not signal a new epoch
         }
     }
 
@@ -136,12 +143,8 @@ final class PartWriter {
 
     /** Writes the RDB file, and returns the segments that it names. */
     private List<Segment> export(Layout layout, BackupStorage.Upload upload) throws InterruptedException {
-        long startNanos = System.nanoTime();
-        Optional<DatabaseWalk> started = replica.walk(database);
-        for (; started.isEmpty(); started = replica.walk(database)) {
-            pause(startNanos, "is busy with a snapshot, a digest or an export");
-        }
-        try (DatabaseWalk walk = started.get()) {
+        try (DatabaseWalk walk = replica.awaitWalk(database, WAIT, this::requireWanted)
+                .orElseThrow(() -> timedOut("is busy with a snapshot, a digest or an export"))) {
             RdbExport rdb = new RdbExport(layout, BackupStorage.CHUNK_BYTES);
             rdb.writeFile(replica.group(), walk.cursor(), walk::take, chunk -> {
                 requireWanted();
@@ -164,12 +167,8 @@ final class PartWriter {
         }
     }
 
-    private void pause(long startNanos, String why) throws InterruptedException {
-        requireWanted();
-        if (System.nanoTime() - startNanos > WAIT_NANOS) {
-            throw JobException.retryable("the leader of group " + replica.group() + " " + why);
-        }
-        Thread.sleep(PAUSE_MILLIS); // polls: a replica does not signal the end of a walk
+    private JobException timedOut(String why) {
+        return JobException.retryable("the leader of group " + replica.group() + " " + why);
     }
 
     /** Adds the part, and drops those of an earlier layout: together they might lack keys that have moved. */

@@ -14,9 +14,12 @@ import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.queue.QueuePart;
 import io.meridian.engine.queue.RestoreOperations;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.topic.saved.SavedTopics;
 import io.meridian.proto.BackupListRecord;
 import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
@@ -244,7 +247,12 @@ final class RestoreAttempt {
             spooled = context.storage().spooled();
         }
         SavedTopics topics = new SavedTopics();
-        backup.getPartsList().forEach(part -> storage().read(backup, part, 0, level, topics));
+        backup.getPartsList()
+                .forEach(part -> storage().read(backup, part, 0, level, (number, args) -> {
+                    if (number == HiddenKeyspace.NUMBER) {
+                        topics.accept(args.get(0), args.get(1));
+                    }
+                }));
         verifyTopics(topics, slackDivisor);
     }
 
@@ -281,7 +289,7 @@ final class RestoreAttempt {
     private void recordReplacedTopics() {
         int[] topics = {0};
         main.readCounters(database, keys -> {
-            topics[0] = keys.topics().totals(database).topics();
+            topics[0] = keys.part(GroupTopics.class).totals(database).topics();
             return Reply.OK;
         });
         if (topics[0] != job.getReplacedTopics()) {
@@ -293,7 +301,7 @@ final class RestoreAttempt {
     private long countUnfinishedMessages() {
         long[] queueBytes = {0};
         main.readCounters(database, keys -> {
-            queueBytes[0] = keys.hiddenBytes() - keys.topics().memoryBytes(database);
+            queueBytes[0] = keys.part(QueuePart.class).memoryBytes(database);
             return Reply.OK;
         });
         if (queueBytes[0] == 0) {

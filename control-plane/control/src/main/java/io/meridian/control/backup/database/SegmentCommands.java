@@ -6,7 +6,7 @@ import io.meridian.engine.EntryContext;
 import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.segment.Segment;
-import io.meridian.store.backup.SharedSegments;
+import io.meridian.store.backup.SharedFiles;
 import io.meridian.store.backup.StoredSegment;
 import io.meridian.store.backup.UnusableException;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * the backup lacks, so they are missing again, and no consumer passes them unnoticed.
  */
 final class SegmentCommands {
-    private final SharedSegments shared;
+    private final SharedFiles<StoredSegment> shared;
     private final Map<Long, StoredSegment> storedById;
     private final boolean mayLackSegments;
     private final Options options;
@@ -35,7 +35,7 @@ final class SegmentCommands {
 
     /** @param mayLackSegments whether the backup is known to lack records, and so may list no part of a segment */
     SegmentCommands(
-            SharedSegments shared,
+            SharedFiles<StoredSegment> shared,
             List<StoredSegment> stored,
             boolean mayLackSegments,
             Options options,
@@ -69,8 +69,8 @@ final class SegmentCommands {
 
     private void loadBatches(Bytes key, long id, StoredSegment stored) throws IOException {
         try {
-            shared.read(
-                    stored,
+            stored.read(
+                    shared,
                     batch -> commands.accept(RestoreCommands.BATCH_NUMBER, List.of(key, batch)),
                     (before, after) -> {
                         commands.lacks(key, before.endOffset(), after.endOffset());
@@ -80,7 +80,7 @@ final class SegmentCommands {
             if (!options.isWriter) {
                 throw damaged;
             }
-            shared.deleteDamaged(stored);
+            stored.deleteDamaged(shared);
             throw JobException.retryable("a file that the backup shares with earlier ones was damaged", damaged);
         }
     }

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.controller;
+
+import static io.meridian.control.controller.ChangeKind.MOVE_DATABASE;
+import static io.meridian.control.controller.ChangeKind.MOVE_PREFIX;
+import static io.meridian.control.controller.ChangeKind.PLACE_GROUP;
+import static io.meridian.control.controller.FailoverCompletionTest.region;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Topology;
+import io.meridian.metadata.TopologyEdit;
+import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.proto.LayoutRecord;
+import io.meridian.proto.MoveRecord;
+import io.meridian.proto.RestoredGroup;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class AdmissionTest {
+    private static final AffectedKeys KEYS = new AffectedKeys(5, "ap/0", false);
+
+    private final Topology topology = new Topology("test", List.of(region("ap", "a", "b"), region("eu", "c")));
+
+    @Test
+    void aMoveExcludesOnlyOtherMoves() {
+        Layout from = Layout.first("ap/0");
+        TopologyEdit edit = new TopologyEdit(topology);
+        edit.move(MoveRecord.newBuilder()
+                .setDatabase(6)
+                .setSource("ap/0")
+                .setTarget("eu/0")
+                .setFrom(ByteString.copyFrom(from.encoded()))
+                .setTo(ByteString.copyFrom(from.moved(Bytes.EMPTY, "eu/0").encoded()))
+                .setDescription("move database blog to eu")
+                .build());
+
+        assertRefused(
+                KEYS,
+                new ReplicaReports(edit.now(), Map.of()),
+                "in progress: move database blog to eu",
+                MOVE_DATABASE,
+                MOVE_PREFIX);
+    }
+
+    @Test
+    void aDatabaseIsNotRelocatedWhileARestoredGroupHasIt() {
+        assertRefused(KEYS, restored("eu/7"), "restored group eu/7", MOVE_DATABASE, MOVE_PREFIX, PLACE_GROUP);
+        assertThat(refusals(new AffectedKeys(6, "ap/0", false), restored("eu/7")))
+                .isEmpty();
+        assertThat(refusals(KEYS, restored("eu/0")))
+                .as("the cluster has added it")
+                .isEmpty();
+    }
+
+    @Test
+    void aDatabaseIsNotRelocatedWhileTheClusterLacksItsFirstGroup() {
+        assertRefused(
+                new AffectedKeys(6, "eu/7", false),
+                restored("eu/7"),
+                "group eu/7, which the cluster lacks",
+                MOVE_DATABASE,
+                MOVE_PREFIX,
+                PLACE_GROUP);
+    }
+
+    @Test
+    void contestedKeysAreNotMoved() {
+        assertRefused(
+                new AffectedKeys(5, "ap/0", true),
+                new ReplicaReports(topology, Map.of()),
+                "may have a later copy",
+                MOVE_DATABASE,
+                MOVE_PREFIX);
+    }
+
+    private ReplicaReports restored(String group) {
+        RestoredGroup withDatabase = RestoredGroup.newBuilder()
+                .setId(group)
+                .addLayouts(LayoutRecord.newBuilder().setDatabase(5))
+                .build();
+        return new ReplicaReports(topology, Map.of(), Map.of(new NodeId("c"), List.of(withDatabase)));
+    }
+
+    private static void assertRefused(AffectedKeys keys, ReplicaReports reports, String reason, ChangeKind... kinds) {
+        Map<ChangeKind, String> refusals = refusals(keys, reports);
+        assertThat(refusals).containsOnlyKeys(kinds);
+        assertThat(refusals.values()).allSatisfy(refusal -> assertThat(refusal).contains(reason));
+    }
+
+    private static Map<ChangeKind, String> refusals(AffectedKeys keys, ReplicaReports reports) {
+        Map<ChangeKind, String> refusals = new EnumMap<>(ChangeKind.class);
+        for (ChangeKind kind : ChangeKind.values()) {
+            try {
+                TopologyChanges.requireAdmitted(kind, _ -> keys, reports);
+            } catch (RefusedException refused) {
+                refusals.put(kind, String.valueOf(refused.getMessage()));
+            }
+        }
+        return refusals;
+    }
+}
