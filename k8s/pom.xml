@@ -44,6 +44,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -90,25 +96,6 @@
       <properties>
         <forkCount>2</forkCount>
       </properties>
-    </profile>
-    <!-- In a parallel build, makes this module wait for the distribution that its tests start. -->
-    <profile>
-      <id>side-by-side</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.meridian</groupId>
-          <artifactId>meridian-server</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
 </project>

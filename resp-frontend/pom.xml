@@ -66,6 +66,12 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -92,18 +98,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <!-- Most of these tests wait or keep one core busy. Distributing them over forks makes Maven load their
-         classes, which an older JDK cannot do. -->
-    <profile>
-      <id>two-test-processes</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <forkCount>2</forkCount>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -154,47 +154,6 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.redisson</groupId>
-      <artifactId>redisson</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Its other dependencies are here already, or serve only its own tests. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams</artifactId>
-      <version>${kafka.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- For the quick test of a tool. Its other dependencies would add a whole broker. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools</artifactId>
-      <version>${kafka.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <!-- For the audit log. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -207,6 +166,12 @@
     <dependency>
       <groupId>io.opentelemetry.proto</groupId>
       <artifactId>opentelemetry-proto</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -356,7 +321,7 @@
                   <patternset includes="io/meridian/console/site/licenses.txt"/>
                   <mapper to="console.txt" type="merge"/>
                 </unzip>
-                <copy failonerror="false" file="${project.basedir}/../console/target/omitted" quiet="true" tofile="${project.build.directory}/meridian/no-console"/>
+                <copy failonerror="false" file="${project.basedir}/../control-plane/console/target/omitted" quiet="true" tofile="${project.build.directory}/meridian/no-console"/>
                 <copy file="${project.basedir}/../bin/meridian" todir="${project.build.directory}/meridian/bin"/>
                 <copy file="${project.basedir}/../bin/jvm.args" todir="${project.build.directory}/meridian/bin"/>
                 <copy file="${project.basedir}/../bin/upstash-fetch.mjs" todir="${project.build.directory}/meridian/bin"/>
@@ -367,24 +332,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The tests often wait for elections, processes and clients. The fixed order keeps the load the same in each run. -->
-    <profile>
-      <id>three-test-processes</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <forkCount>3</forkCount>
-        <failsafe.runOrder>alphabetical</failsafe.runOrder>
-      </properties>
-    </profile>
-  </profiles>
 </project>

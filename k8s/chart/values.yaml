@@ -28,12 +28,12 @@ rejoinAfterLostVolume: true
 # "meridian admin add-node".
 acceptNewPods: true
 
-# Settings from docs/configuration.md, merged over those that the chart generates; identical in each release. Without
+# Settings from docs/reference/settings.md, merged over those that the chart generates; identical in each release. Without
 # "databases" there is one database, "default", whose home is the first region. Each database needs an id.
 #   databases:
 #     shop: {id: 0, home: local, users: {default: {token-file: /run/meridian/tokens/shop}}}
 #   tls: {clients: required}
-#   regions: {local: {groups: 3}}  # three voters each; must be set at bootstrap. See docs/groups.md
+#   regions: {local: {groups: 3}}  # three voters each; must be set at bootstrap. See docs/operations/members.md
 config: {}
 
 # Restores a new cluster from backups: each pod runs "meridian admin restore" with these options before its node first
@@ -91,7 +91,7 @@ persistence:
 
 # Serves the web console and the management API on port 8000, with the Service <fullname>-console. Set "management" under
 # "config": accounts, a token key, and the addresses at which clients reach the other two Services. See
-# docs/management-api.md.
+# docs/guides/databases.md.
 console:
   enabled: false
 
@@ -102,7 +102,7 @@ kafka:
   # every client. If empty, each pod advertises its own DNS name.
   externalAddress: ""
 
-# Runs edge nodes: a Deployment and the Service <fullname>-edge. See docs/edge.md. Of the values outside this section they
+# Runs edge nodes: a Deployment and the Service <fullname>-edge. See docs/guides/edge.md. Of the values outside this section they
 # use those for names, the image, probes, security contexts, the disruption budget, the network policy and metrics.
 edge:
   enabled: false
@@ -116,7 +116,7 @@ edge:
   # A Secret with tls.crt and tls.key, with which the edge offers TLS to its clients.
   tlsSecret: ""
   replicaCount: 2
-  # Settings from docs/edge.md, such as {cache-size: 1GiB, max-stale: 60s}.
+  # Settings from docs/guides/edge.md, such as {cache-size: 1GiB, max-stale: 60s}.
   config: {}
   # Allow twice the cache's size, and at least 200Mi more than it.
   resources:

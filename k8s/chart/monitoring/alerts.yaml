@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Prometheus alerting rules; the chart builds its PrometheusRule from this file. See docs/monitoring.md.
+# Prometheus alerting rules; the chart builds its PrometheusRule from this file. See docs/operations/monitoring.md.
 # They do not depend on a job name: meridian_node identifies each target's cluster.
 # Each runbook anchor also exists in docs/operations.md, so that the chart's runbookUrl may point to either page.
 groups:

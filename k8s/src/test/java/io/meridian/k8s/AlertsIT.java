@@ -4,6 +4,7 @@ package io.meridian.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class AlertsIT {
     }
 
     private static void assertAlertsLinkToAnchorsOf(String page) throws IOException {
-        List<String> links = ANCHOR.matcher(Files.readString(Tools.ROOT.resolve(page)))
+        List<String> links = ANCHOR.matcher(Files.readString(SourceTree.ROOT.resolve(page)))
                 .results()
                 .map(anchor -> anchor.group(1) != null ? anchor.group(1) : anchor.group(2))
                 .map(name -> "docs/runbooks.md#" + name.toLowerCase(Locale.ROOT).replace(' ', '-'))

@@ -4,6 +4,7 @@ package io.meridian.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,15 +29,15 @@ final class Chart {
 
     private Chart() {}
 
-    static Tools.Result template(String release, String... options) throws IOException, InterruptedException {
+    static Program.Result template(String release, String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
                 List.of(Tools.helm().toString(), "template", release, FOLDER, "--namespace", "meridian"));
         command.addAll(List.of(options));
-        return Tools.run(command, Map.of());
+        return Program.run(command, Map.of());
     }
 
     static Manifests render(String release, String... options) throws IOException, InterruptedException {
-        Tools.Result result = template(release, options);
+        Program.Result result = template(release, options);
         assertThat(result.status()).as(result.output()).isZero();
         return Manifests.parse(release, result.output());
     }

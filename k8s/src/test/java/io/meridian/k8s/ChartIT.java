@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ class ChartIT {
     }
 
     /** Compares objects rather than text, because Helm versions differ in blank lines. */
-    private static void assertMatchesGolden(String name, Tools.Result rendered) throws IOException {
+    private static void assertMatchesGolden(String name, Program.Result rendered) throws IOException {
         assertThat(rendered.status()).as(rendered.output()).isZero();
         if (System.getProperty("golden.update") != null) {
             Files.writeString(Manifests.golden(Path.of(name)), rendered.output());
@@ -124,8 +125,8 @@ class ChartIT {
                 .getFirst()
                 .getCommand();
         // An attempted restore fails, because the launcher is not on the PATH.
-        Tools.Result voter = Tools.run(restore, Map.of("MERIDIAN_NODE", "shop-2", "PATH", "/nonexistent"));
-        Tools.Result added = Tools.run(restore, Map.of("MERIDIAN_NODE", "shop-3", "PATH", "/nonexistent"));
+        Program.Result voter = Program.run(restore, Map.of("MERIDIAN_NODE", "shop-2", "PATH", "/nonexistent"));
+        Program.Result added = Program.run(restore, Map.of("MERIDIAN_NODE", "shop-3", "PATH", "/nonexistent"));
 
         assertThat(voter.output()).contains("meridian", "not found");
         assertThat(added.status()).as(added.output()).isZero();
@@ -235,7 +236,7 @@ class ChartIT {
         edge.origins[0]=redis://u:secret@h | origins
         """)
     void wrongValuesAreRefused(String value, String message) throws Exception {
-        Tools.Result result = Chart.template("meridian", "--set", value);
+        Program.Result result = Chart.template("meridian", "--set", value);
 
         assertThat(result.output()).startsWith("Error: ").contains(message);
         assertThat(result.status()).isOne();

@@ -4,6 +4,7 @@ package io.meridian.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.testkit.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +46,7 @@ class ComposeIT {
 
     @Test
     void nodeConfigurationIsValid() throws Exception {
-        Tools.Result result = Tools.run(
+        Program.Result result = Program.run(
                 List.of(Tools.launcher().toString(), "config", "check", "--config", CONFIG.toString()),
                 Map.of("MERIDIAN_NODE", "eu-west-2"));
 

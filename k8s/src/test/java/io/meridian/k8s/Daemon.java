@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.k8s;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.meridian.testkit.Await;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,34 +21,30 @@ final class Daemon implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final Process process;
-    private final Path log;
+    private final ServerProcess process;
 
-    Daemon(List<String> command, Map<String, String> environment, Path log) throws IOException {
-        this.process =
-                Tools.builder(command, environment).redirectOutput(log.toFile()).start();
-        this.log = log;
+    Daemon(List<String> command, Map<String, String> environment) throws IOException {
+        this.process = ServerProcess.start(command, environment);
     }
 
     /** Waits until the log matches the pattern, and returns the first capture group. */
     String awaitInLog(String pattern) throws Exception {
         Matcher matcher = Pattern.compile(pattern).matcher("");
-        Await.until(() -> "the log matches " + pattern + ":\n" + log(), () -> {
-            assertThat(process.isAlive())
-                    .as("the process is alive; its log:%n%s", log())
-                    .isTrue();
+        Await.slowlyUntil(() -> "the log matches " + pattern + ":\n" + log(), () -> {
+            process.requireAlive();
             return matcher.reset(log()).find();
         });
         return matcher.group(1);
     }
 
-    String log() throws IOException {
-        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+    String log() {
+        return process.log();
     }
 
     /** Returns the executable that the process is currently running. */
     Path program() {
-        return Path.of(process.info().command().orElseThrow());
+        return Path.of(
+                ProcessHandle.of(process.pid()).orElseThrow().info().command().orElseThrow());
     }
 
     /** @param headers alternating names and values */
@@ -75,13 +69,12 @@ final class Daemon implements AutoCloseable {
 
     /** Sends SIGTERM and returns the exit status. */
     int terminate() throws InterruptedException {
-        process.destroy();
-        assertThat(process.waitFor(TIMEOUT)).as("the process exits").isTrue();
-        return process.exitValue();
+        process.stop();
+        return process.awaitExit();
     }
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

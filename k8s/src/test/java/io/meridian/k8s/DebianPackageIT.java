@@ -4,6 +4,9 @@ package io.meridian.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +38,7 @@ class DebianPackageIT {
 
     @BeforeAll
     static void build() throws Exception {
-        String dpkg = Tools.installed("dpkg-deb", "dpkg");
+        String dpkg = Program.require("dpkg-deb", "apt install dpkg").path().toString();
         // Without a distribution the script would build one, concurrently with the build that runs this test.
         var _ = Tools.launcher();
         String packageFile = Tools.output("./build-deb", folder).strip().lines().reduce("", (_, last) -> last);
@@ -61,7 +64,8 @@ class DebianPackageIT {
 
     @Test
     void systemdAcceptsTheUnitAndRatesItHardened() throws Exception {
-        String analyze = Tools.installed("systemd-analyze", "systemd");
+        String analyze =
+                Program.require("systemd-analyze", "apt install systemd").path().toString();
         Path unit = Files.writeString(
                 folder.resolve("meridian.service"), unit().replace("=/usr/bin/", "=" + root() + "/usr/bin/"));
 
@@ -86,7 +90,7 @@ class DebianPackageIT {
                 "MERIDIAN_LISTEN_CONSOLE", "127.0.0.1:0",
                 "MERIDIAN_LISTEN_PEER", "127.0.0.1:0");
 
-        try (RunningNode node = RunningNode.start(command, environment, "", folder.resolve("node.log"))) {
+        try (RunningNode node = RunningNode.start(command, environment, "")) {
             node.awaitReady();
 
             assertThat(node.daemon().program()).startsWith(root());
@@ -132,7 +136,7 @@ class DebianPackageIT {
             packaged.run("admin", "import", dump, "--into", url, "--cacert", work.resolve("certs/authority.pem"));
 
             assertThat(node.command(PackagedNode.TOKEN, "/get/key")).isEqualTo("{\"result\":\"value\"}");
-            Await.until(
+            Await.slowlyUntil(
                     () -> "a span has arrived: " + node.daemon().log(),
                     () -> traces.stream().anyMatch(spans -> spans.contains("service.name")));
         } finally {
@@ -142,7 +146,7 @@ class DebianPackageIT {
 
     @Test
     void backupsInS3WorkOnThePackagedRuntime(@TempDir Path work) throws Exception {
-        String address = "127.0.0.1:" + FreePorts.next();
+        String address = "127.0.0.1:" + Ports.next();
         Files.createDirectories(work.resolve("s3/backups"));
         List<String> rclone = List.of(
                 Tools.rclone().toString(),
@@ -155,7 +159,7 @@ class DebianPackageIT {
         PackagedNode packaged = new PackagedNode(root(), work, """
                 backup: {s3: {bucket: backups, endpoint: "http://%s", access-key: key, secret-key: secret}}
                 """.formatted(address));
-        try (Daemon s3 = new Daemon(rclone, Map.of(), work.resolve("rclone.log"));
+        try (Daemon s3 = new Daemon(rclone, Map.of());
                 RunningNode node = packaged.start()) {
             var _ = s3.awaitInLog("(Starting s3 server)");
             node.awaitReady();

@@ -15,6 +15,8 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.openshift.api.model.monitoring.v1.PodMonitor;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +128,7 @@ class EdgeChartIT {
                 String rest = edge.awaitInLog("edge ready: .* rest=(\\S+)");
                 String probe =
                         container(manifests).getReadinessProbe().getHttpGet().getPath();
-                Await.until(
+                Await.slowlyUntil(
                         () -> "the edge is ready: " + edge.log(),
                         () -> Daemon.get(admin, probe).statusCode() == 200);
 
@@ -141,7 +143,7 @@ class EdgeChartIT {
     private RunningNode startOrigin() throws Exception {
         Manifests manifests = Chart.render("meridian", "--set", "initialVoters=1,replicaCount=1");
         String pod = manifests.podNames().getFirst();
-        int peerPort = FreePorts.next();
+        int peerPort = Ports.next();
         Kubelet.makeSecrets(folder.resolve("secrets"), "localhost," + manifests.hostOf("*"));
         Kubelet kubelet = new Kubelet(manifests, folder.resolve("secrets"), folder);
         List<String> command = new ArrayList<>(List.of(Tools.launcher().toString()));
@@ -149,7 +151,7 @@ class EdgeChartIT {
         Map<String, String> environment = kubelet.environment(pod);
         environment.put("MERIDIAN_LISTEN_PEER", "127.0.0.1:" + peerPort);
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost " + manifests.hostOf(pod) + "\n");
-        return RunningNode.start(command, environment, "-Djdk.net.hosts.file=" + hosts, folder.resolve("node.log"));
+        return RunningNode.start(command, environment, "-Djdk.net.hosts.file=" + hosts);
     }
 
     /** Runs the pod's command on free ports, with its mounts in local folders and without a temporary directory. */
@@ -163,7 +165,7 @@ class EdgeChartIT {
                 "MERIDIAN_LISTEN_REST", "127.0.0.1:0",
                 "MERIDIAN_LISTEN_ADMIN", "127.0.0.1:0",
                 "MERIDIAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + config.resolve("tmp"));
-        return new Daemon(command, environment, folder.resolve("edge.log"));
+        return new Daemon(command, environment);
     }
 
     private String withLocalPaths(String text, Manifests manifests) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +83,7 @@ class KafkaPortIT {
     @Test
     @Tag("long")
     void aPodWithoutATemporaryDirectoryAcceptsEveryCodecOverTls() throws Exception {
-        int port = FreePorts.next();
+        int port = Ports.next();
         String address = "localhost:" + port;
         Manifests manifests = Chart.render(
                 "meridian",
@@ -106,7 +108,7 @@ class KafkaPortIT {
 
     private RunningNode startWithoutTemporaryDirectory(Manifests manifests, int kafkaPort) throws Exception {
         String pod = manifests.podNames().getFirst();
-        int peerPort = FreePorts.next();
+        int peerPort = Ports.next();
         Kubelet.makeSecrets(folder.resolve("secrets"), manifests.hostOf("*"));
         Kubelet kubelet = new Kubelet(manifests, folder.resolve("secrets"), folder);
         List<String> command = new ArrayList<>(List.of(Tools.launcher().toString()));
@@ -117,11 +119,12 @@ class KafkaPortIT {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost " + manifests.hostOf(pod) + "\n");
         // No directory can be created below a file.
         String options = "-Djdk.net.hosts.file=" + hosts + " -Djava.io.tmpdir=" + hosts.resolve("tmp");
-        return RunningNode.start(command, environment, options, folder.resolve("node.log"));
+        return RunningNode.start(command, environment, options);
     }
 
     private String kcat(String address, Object... arguments) throws IOException, InterruptedException {
-        List<Object> command = new ArrayList<>(List.of(Tools.installed("kcat", "kcat"), "-m", "60", "-b", address));
+        List<Object> command = new ArrayList<>(
+                List.of(Program.require("kcat", "apt install kcat").path().toString(), "-m", "60", "-b", address));
         Stream.of(
                         "security.protocol=SASL_SSL",
                         "ssl.ca.location=" + folder.resolve("secrets/certificates/ca.crt"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,10 +97,10 @@ final class Kubelet {
     }
 
     /** Runs {@code meridian config check} in place of the pod's {@code meridian server}. */
-    Tools.Result check(String pod) throws IOException, InterruptedException {
+    Program.Result check(String pod) throws IOException, InterruptedException {
         List<String> arguments = arguments(pod, manifests.nodeYaml());
         assertThat(arguments).startsWith("server", "--config").hasSize(3);
-        return Tools.run(
+        return Program.run(
                 List.of(Tools.launcher().toString(), "config", "check", "--config", arguments.getLast()),
                 environment(pod));
     }

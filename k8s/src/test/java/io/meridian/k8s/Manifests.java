@@ -35,6 +35,9 @@ record Manifests(String name, List<HasMetadata> objects) {
     /** The Helm releases that have golden files: the defaults, and one region of three. */
     static final List<String> RELEASES = List.of("chart", "chart-eu-west");
 
+    /** Shared, because each instance inspects the model classes again. */
+    private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
+
     /** Returns the names of all golden files. */
     static List<String> names() {
         return Stream.of(List.of("base"), REGIONS, RELEASES)
@@ -53,10 +56,9 @@ record Manifests(String name, List<HasMetadata> objects) {
 
     /** Parses the documents. Fails if a field has a type that Kubernetes would not accept. */
     static Manifests parse(String name, String yaml) {
-        KubernetesSerialization serialization = new KubernetesSerialization();
         List<HasMetadata> objects = Arrays.stream(yaml.split("(?m)^---$", -1))
                 .filter(document -> !document.isBlank())
-                .<HasMetadata>map(serialization::unmarshal)
+                .<HasMetadata>map(SERIALIZATION::unmarshal)
                 .toList();
         return new Manifests(name, objects);
     }

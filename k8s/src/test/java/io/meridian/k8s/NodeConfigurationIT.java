@@ -3,8 +3,10 @@ package io.meridian.k8s;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,11 +28,12 @@ class NodeConfigurationIT {
     /** One pod per overlay is enough: {@link ManifestsTest} shows that the others differ only in their names. */
     @ParameterizedTest
     @CsvSource({"base, local, 3, 1", "ap-south, ap-south, 9, 3", "chart-eu-west, eu-west, 9, 3"})
+    @Tag("long")
     void aPodIsANodeOfItsRegion(String name, String region, int nodes, int regions) throws Exception {
         Manifests manifests = Manifests.read(name);
         String pod = manifests.podNames().getLast();
 
-        Tools.Result result = new Kubelet(manifests, secrets, folder).check(pod);
+        Program.Result result = new Kubelet(manifests, secrets, folder).check(pod);
 
         assertThat(result.output())
                 .contains("is valid: node " + pod + " of region " + region + " in cluster meridian, one of " + nodes
@@ -40,8 +43,9 @@ class NodeConfigurationIT {
     }
 
     @Test
+    @Tag("long")
     void podMissingFromTheConfigurationJoinsItsRegion() throws Exception {
-        Tools.Result result = new Kubelet(Manifests.read("us-east"), secrets, folder).check("meridian-us-east-3");
+        Program.Result result = new Kubelet(Manifests.read("us-east"), secrets, folder).check("meridian-us-east-3");
 
         assertThat(result.output()).contains("is valid: node meridian-us-east-3 of region us-east ");
         assertThat(result.status()).isZero();
@@ -52,7 +56,7 @@ class NodeConfigurationIT {
         Manifests manifests =
                 Chart.render("shop", "--values", Chart.ALL_VALUES, "--set", "metrics.dashboards.enabled=false");
 
-        Tools.Result result = new Kubelet(manifests, secrets, folder).check("shop-4");
+        Program.Result result = new Kubelet(manifests, secrets, folder).check("shop-4");
 
         assertThat(manifests.nodeYaml()).contains("clients: required", "commands-per-day: 20000000");
         assertThat(result.output())

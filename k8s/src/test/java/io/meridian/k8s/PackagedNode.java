@@ -3,6 +3,8 @@ package io.meridian.k8s;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,17 +33,16 @@ final class PackagedNode {
                 peer-secret: smoke-test-peer-secret
                 regions: {here: {nodes: {n1: "127.0.0.1:%d"}}}
                 databases: {default: {id: 0, home: here, users: {default: {token: %s}}}}
-                """.formatted(folder.resolve("data"), FreePorts.next(), TOKEN) + settings);
+                """.formatted(folder.resolve("data"), Ports.next(), TOKEN) + settings);
     }
 
     RunningNode start() throws IOException {
-        return RunningNode.start(
-                command("server", "--config", config), environment, "", config.resolveSibling("node.log"));
+        return RunningNode.start(command("server", "--config", config), environment, "");
     }
 
     /** Runs a command that must succeed, and returns its output. */
     String run(Object... args) throws IOException, InterruptedException {
-        Tools.Result result = Tools.run(command(args), environment);
+        Program.Result result = Program.run(command(args), environment);
         assertThat(result.status()).as(result.output()).isZero();
         return result.output();
     }

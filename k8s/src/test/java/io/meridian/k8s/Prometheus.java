@@ -4,6 +4,7 @@ package io.meridian.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.testkit.Ports;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -21,14 +22,14 @@ record Prometheus(Daemon daemon, String address) implements AutoCloseable {
             scrape_configs:
               - {job_name: any, static_configs: [{targets: %s}]}
             """.formatted(targets));
-        String address = "127.0.0.1:" + FreePorts.next();
+        String address = "127.0.0.1:" + Ports.next();
         List<String> command = List.of(
                 Tools.prometheus().toString(),
                 "--config.file=" + config,
                 "--storage.tsdb.path=" + folder.resolve("prometheus"),
                 "--web.listen-address=" + address,
                 "--scrape.discovery-reload-interval=100ms");
-        return new Prometheus(new Daemon(command, Map.of(), folder.resolve("prometheus.log")), address);
+        return new Prometheus(new Daemon(command, Map.of()), address);
     }
 
     /** Runs an instant query and returns the labels of the series that are not NaN. Fails if the query is rejected. */

@@ -3,6 +3,7 @@ package io.meridian.k8s;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ class RenderedManifestsGoldenIT {
     @ParameterizedTest
     @MethodSource("sources")
     void matchesTheGoldenFile(Path source) throws IOException, InterruptedException {
-        Tools.Result result = Tools.run(List.of(Tools.kubectl().toString(), "kustomize", source.toString()), Map.of());
+        Program.Result result =
+                Program.run(List.of(Tools.kubectl().toString(), "kustomize", source.toString()), Map.of());
 
         assertThat(result.status()).as(result.output()).isZero();
         Path golden = Manifests.golden(source);
@@ -40,7 +42,7 @@ class RenderedManifestsGoldenIT {
         Manifests.names()
                 .forEach(name -> command.add(Manifests.golden(Path.of(name)).toString()));
 
-        Tools.Result result = Tools.run(command, Map.of());
+        Program.Result result = Program.run(command, Map.of());
 
         assertThat(result.output().strip().lines().reduce("", (_, last) -> last))
                 .isEqualTo("48 of 48 objects are valid");

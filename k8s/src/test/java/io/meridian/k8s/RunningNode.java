@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.k8s;
 
+import io.meridian.testkit.Await;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,14 +10,14 @@ import java.util.Map;
 /** A node process whose client and admin ports are free loopback ports. */
 record RunningNode(Daemon daemon) implements AutoCloseable {
     /** @param javaOptions added to the options for a fast start and a small heap */
-    static RunningNode start(List<String> command, Map<String, String> environment, String javaOptions, Path log)
+    static RunningNode start(List<String> command, Map<String, String> environment, String javaOptions)
             throws IOException {
         Map<String, String> all = new HashMap<>(environment);
         for (String port : List.of("RESP", "REST", "ADMIN")) {
             all.put("MERIDIAN_LISTEN_" + port, "127.0.0.1:0");
         }
         all.put("MERIDIAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xms64m -Xmx512m " + javaOptions);
-        return new RunningNode(new Daemon(command, all, log));
+        return new RunningNode(new Daemon(command, all));
     }
 
     String admin() throws Exception {
@@ -29,7 +29,7 @@ record RunningNode(Daemon daemon) implements AutoCloseable {
     }
 
     void awaitReady() throws Exception {
-        Await.until(
+        Await.slowlyUntil(
                 () -> "the node is ready: " + Daemon.get(admin(), "/readyz").body() + daemon.log(),
                 () -> Daemon.get(admin(), "/readyz").statusCode() == 200);
     }

@@ -4,6 +4,10 @@ package io.meridian.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.SourceTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +66,7 @@ class RunningPodsIT {
         StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
         for (String pod : Stream.concat(manifests.podNames().stream(), Stream.of(ADDED_POD))
                 .toList()) {
-            peerPorts.put(pod, FreePorts.next());
+            peerPorts.put(pod, Ports.next());
             hosts.append("127.0.0.1 ").append(manifests.hostOf(pod)).append('\n');
         }
         Files.writeString(folder.resolve("hosts"), hosts);
@@ -82,7 +86,7 @@ class RunningPodsIT {
         List<String> command = new ArrayList<>(List.of(Tools.launcher().toString()));
         command.addAll(kubelet().arguments(pod, withLocalPorts(manifests.nodeYaml())));
         String hosts = "-Djdk.net.hosts.file=" + folder.resolve("hosts");
-        return RunningNode.start(command, environment(pod), hosts, folder.resolve(pod + ".log"));
+        return RunningNode.start(command, environment(pod), hosts);
     }
 
     private Map<String, String> environment(String pod) {
@@ -115,23 +119,23 @@ class RunningPodsIT {
     @Order(1)
     void preStopHookTransfersLeadership() throws Exception {
         List<String> leaders = new ArrayList<>();
-        Await.until(() -> "a pod is the leader", () -> leaders.addAll(leaders()));
+        Await.slowlyUntil(() -> "a pod is the leader", () -> leaders.addAll(leaders()));
         String pod = leaders.getFirst();
         Map<String, String> environment = environment(pod);
         environment.put("MERIDIAN_LISTEN_ADMIN", node(pod).admin());
         environment.put("MERIDIAN_JAVA_OPTS", "--for-the-node-alone");
         environment.put("PATH", Tools.launcher().getParent() + File.pathSeparator + System.getenv("PATH"));
-        var _ = Tools.installed("timeout", "coreutils");
+        Program.require("timeout", "apt install coreutils");
         // Run the hook without its sleep, and with a timeout long enough for a busy machine.
         List<String> hook = manifests.node().getLifecycle().getPreStop().getExec().getCommand().stream()
                 .map(word -> word.replace("sleep 5", "sleep 0").replace("timeout 15", "timeout 120"))
                 .map(word -> kubelet().withLocalPaths(pod, word))
                 .toList();
 
-        Tools.Result result = Tools.run(hook, environment);
+        Program.Result result = Program.run(hook, environment);
 
         assertThat(result.status()).as(result.output()).isZero();
-        Await.until(
+        Await.slowlyUntil(
                 () -> "another pod is the leader: " + result.output(),
                 () -> leaders().stream().anyMatch(other -> !other.equals(pod)));
         assertThat(node(pod).metrics()).containsPattern("meridian_server_leader_changes_seen_total\\S+ [1-9]");
@@ -151,11 +155,16 @@ class RunningPodsIT {
     @Order(2)
     void everyDocumentedMetricIsExported() throws Exception {
         String metrics = node("meridian-0").metrics();
+        List<String> documented = Pattern.compile("(?m)^\\| `(meridian_\\w+)`")
+                .matcher(Files.readString(SourceTree.ROOT.resolve("docs/reference/metrics.md")))
+                .results()
+                .map(name -> name.group(1))
+                .toList();
 
-        assertThat(Pattern.compile("`(meridian_\\w+)`")
-                        .matcher(Files.readString(Tools.ROOT.resolve("docs/monitoring.md")))
-                        .results()
-                        .map(name -> name.group(1))
+        assertThat(documented).hasSizeGreaterThan(100);
+        assertThat(documented.stream()
+                        // The REST port serves these.
+                        .filter(name -> !name.startsWith("meridian_tenant_"))
                         .filter(name -> !name.startsWith(BACKUPS))
                         // These pods form a single region.
                         .filter(name -> !name.startsWith("meridian_wan_"))
@@ -197,7 +206,7 @@ class RunningPodsIT {
                 "meridian_server_is_learner{group=\"local/0\"} " + isLearner,
                 "meridian_group_hindered{group=\"local/0\"} 0");
         node.awaitReady();
-        Await.until(
+        Await.slowlyUntil(
                 () -> pod + " reports " + lines + " and has " + city + ":\n"
                         + node.daemon().log(),
                 () -> lines.stream().allMatch(node.metrics()::contains)
@@ -219,10 +228,10 @@ class RunningPodsIT {
             node("meridian-1").close();
             node("meridian-2").close();
 
-            Await.until(
+            Await.slowlyUntil(
                     () -> "two nodes are down",
                     () -> prometheus.series(alert("MeridianNodeDown")).size() == 2);
-            Await.until(
+            Await.slowlyUntil(
                     () -> "there is no leader",
                     () -> !prometheus.series(alert("MeridianGroupHasNoLeader")).isEmpty());
             assertThat(prometheus.series(alert("MeridianGroupHasNoLeader")))
@@ -233,7 +242,7 @@ class RunningPodsIT {
     /** Waits until every expression returns data. Keeps sending requests, since idle rates and quantiles are NaN. */
     private void awaitData(Prometheus prometheus, List<String> expressions) throws Exception {
         Set<String> pending = new TreeSet<>(expressions);
-        Await.until(() -> "these queries return data: " + pending, () -> {
+        Await.slowlyUntil(() -> "these queries return data: " + pending, () -> {
             var _ = node("meridian-0").command(Kubelet.TOKEN, "/incr/visits");
             var _ = node("meridian-0").command(Kubelet.TOKEN, "/get/visits");
             for (String expression : List.copyOf(pending)) {

@@ -38,20 +38,35 @@ public record RespLimits(
 
     static final int UNAUTHENTICATED_ARGS_MAX = 10;
 
-    /** The total argument size of an unauthenticated client's command, which keeps its buffer within 64 KiB. */
+    /**
+     * Limit (resp): Command of an unauthenticated client | {UNAUTHENTICATED_REQUEST_MAX:bytes}, in
+     * {UNAUTHENTICATED_ARGS_MAX} arguments of up to {UNAUTHENTICATED_BYTES_MAX} | It is disconnected
+     *
+     * <p>This keeps its buffer within 64 KiB.
+     */
     static final int UNAUTHENTICATED_REQUEST_MAX = 32 * 1024;
 
-    /** An unauthenticated client is disconnected once it leaves this many bytes of replies unread. */
+    /**
+     * Limit (resp): Unread replies of an unauthenticated client | {UNAUTHENTICATED_OUTPUT_MAX:bytes} | It is
+     * disconnected immediately, or after {RespOutput.SOCKET_WAIT_MILLIS} on io_uring
+     */
     static final int UNAUTHENTICATED_OUTPUT_MAX = 32 * 1024;
 
     /** How much input is consumed, and how much output is buffered, at a time for an unauthenticated client. */
     static final int UNAUTHENTICATED_CHUNK_BYTES = 16 * 1024;
 
-    /** No more commands are read while this many bytes of replies are queued behind an earlier command. */
+    /**
+     * Limit (resp): Unanswered commands of a connection | {limits.pipeline-commands}, and {QUEUED_REPLY_BYTES_MAX} of
+     * replies waiting for earlier ones | Its socket is not read
+     */
     static final int QUEUED_REPLY_BYTES_MAX = 1024 * 1024;
 
     /** The longest inline command or length line (PROTO_INLINE_MAX_SIZE in Redis). */
     static final int LINE_BYTES_MAX = 64 * 1024;
 
+    /**
+     * Limit (commands): Command | {limits.request-bytes}, and {ARGS_MAX} arguments | It does not run. Over RESP, the
+     * connection is closed too
+     */
     static final int ARGS_MAX = 1024 * 1024;
 }

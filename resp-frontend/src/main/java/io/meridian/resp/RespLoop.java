@@ -2,6 +2,7 @@
 package io.meridian.resp;
 
 import io.meridian.router.common.RequestBudget;
+import io.meridian.time.NodeClock;
 import java.util.ArrayDeque;
 
 /**
@@ -15,14 +16,17 @@ public final class RespLoop {
 
     private static final long WARN_NANOS = 60_000_000_000L;
 
+    private final NodeClock clock;
     private final byte[] scratch = new byte[SCRATCH_BYTES];
     private final ArrayDeque<RespWriter> writers = new ArrayDeque<>();
     private final InputBudget inputBudget;
     private final RequestBudget requestBudget;
-    private long warnedNanos = System.nanoTime() - WARN_NANOS;
+    private long warnedNanos;
 
     /** Both budgets are shared by the whole node. */
-    public RespLoop(InputBudget inputBudget, RequestBudget requestBudget) {
+    public RespLoop(InputBudget inputBudget, RequestBudget requestBudget, NodeClock clock) {
+        this.clock = clock;
+        this.warnedNanos = clock.nanos() - WARN_NANOS;
         this.inputBudget = inputBudget;
         this.requestBudget = requestBudget;
     }
@@ -53,7 +57,7 @@ public final class RespLoop {
 
     /** Rate-limits warnings that an unauthenticated client can trigger. Returns whether one may be logged now. */
     boolean mayWarn() {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         if (now - warnedNanos < WARN_NANOS) {
             return false;
         }

@@ -8,6 +8,7 @@ import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.listener.FinalResponse;
+import io.meridian.time.NodeClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -24,11 +25,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** The RESP port: accepts connections from Redis clients. */
 public final class RespServer implements AutoCloseable {
+    /**
+     * Limit (resp): Replies handed to the socket | {SOCKET_BYTES_MAX}, and {RespOutput.ITEMS_PER_ITERATION} parts of
+     * one reply | The rest is queued, and further input waits
+     */
+    private static final int SOCKET_BYTES_MAX = 256 * 1024;
+
     /** Marks a channel that is no longer read because the node is stopping. */
     static final AttributeKey<Boolean> STOPPED = AttributeKey.valueOf(RespServer.class, "stopped");
 
@@ -44,6 +50,7 @@ public final class RespServer implements AutoCloseable {
     private static final long FLUSH_MILLIS = 1_000;
     private static final long POLL_NANOS = 1_000_000;
 
+    private final NodeClock clock;
     private final Router router;
     private final RespLimits limits;
     private final Map<EventLoop, RespLoop> loops = new ConcurrentHashMap<>();
@@ -75,6 +82,7 @@ public final class RespServer implements AutoCloseable {
             ClientOrigins origins,
             InetSocketAddress address)
             throws BindException {
+        this.clock = router.clock();
         this.router = router;
         this.limits = limits;
         this.inputBudget = inputBudget;
@@ -86,13 +94,15 @@ public final class RespServer implements AutoCloseable {
                         // A client such as "printf ... | nc" half-closes before it has read the replies.
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(
-                                ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(64 * 1024, 256 * 1024)),
+                                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                                new WriteBufferWaterMark(64 * 1024, SOCKET_BYTES_MAX)),
                 address,
                 tls,
                 origins.proxies(),
                 limits.connectionsMax(),
                 router.counters(),
-                protocol(this::initConnection));
+                protocol(this::initConnection),
+                clock);
     }
 
     /** The protocol of a RESP port whose clients get these handlers. */
@@ -105,8 +115,8 @@ public final class RespServer implements AutoCloseable {
     }
 
     private void initConnection(Channel channel) {
-        RespLoop loop =
-                loops.computeIfAbsent(channel.eventLoop(), _ -> new RespLoop(inputBudget, router.requestBudget()));
+        RespLoop loop = loops.computeIfAbsent(
+                channel.eventLoop(), _ -> new RespLoop(inputBudget, router.requestBudget(), clock));
         RespConnection connection = new RespConnection(limits, origins, loop, router.loopContext(channel.eventLoop()));
         channel.pipeline().addLast(new TunnelSwitch(connection, this::openTunnel), connection);
     }
@@ -163,9 +173,9 @@ public final class RespServer implements AutoCloseable {
                 connection.closeAfterReply();
             }
         });
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(flushMillis);
-        while (!allOutputsAreShutDown() && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(POLL_NANOS);
+        long deadline = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(flushMillis);
+        while (!allOutputsAreShutDown() && clock.nanos() - deadline < 0) {
+            clock.park(POLL_NANOS);
         }
         port.shutdownOutput();
     }

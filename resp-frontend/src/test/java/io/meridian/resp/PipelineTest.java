@@ -96,6 +96,7 @@ class PipelineTest {
 
     /** The client half-closes after the pipeline, as "cat commands | nc" does. */
     @Test
+    @Tag("long")
     void everyCommandIsAnsweredAfterAHalfClose() {
         int count = 30;
         try (RespFixture resp = RespFixture.open();

@@ -8,6 +8,7 @@ import io.meridian.router.LoopContext;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.testing.SingleNode;
+import io.meridian.time.NodeClock;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -226,7 +227,7 @@ class RespBoundsTest {
             RespConnection[] connection = new RespConnection[1];
             LoopContext[] loopContext = new LoopContext[1];
             RespLoop loop = new RespLoop(
-                    new InputBudget(1 << 20, 1 << 20), node.router().requestBudget());
+                    new InputBudget(1 << 20, 1 << 20), node.router().requestBudget(), NodeClock.ofSystem());
             EmbeddedChannel channel = new EmbeddedChannel(new ChannelInitializer<>() {
                 @Override
                 protected void initChannel(Channel opened) {

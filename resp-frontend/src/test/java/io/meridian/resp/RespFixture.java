@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.SingleNode;
+import io.meridian.testkit.Await;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A node that serves RESP on a free port. It has a single production-type event loop, which all connections share. */
@@ -117,15 +117,9 @@ final class RespFixture implements AutoCloseable {
         }
     }
 
-    /** Waits for the condition, and fails after ten seconds. */
+    /** Gives up before the timeout of {@link #LIMITS}, which could otherwise make the condition true. */
     static void eventually(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("not in time: " + what);
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(what, Duration.ofSeconds(10), condition);
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.meridian.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.testing.Suite;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.token.SessionToken;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,6 +3,7 @@ package io.meridian.resp;
 
 import io.meridian.router.Router;
 import io.meridian.router.listener.ClientOrigins;
+import io.meridian.time.NodeClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -31,7 +32,7 @@ final class SlowChannel extends EmbeddedChannel {
                         .addLast(new RespConnection(
                                 limits,
                                 ClientOrigins.DIRECT,
-                                new RespLoop(budget, router.requestBudget()),
+                                new RespLoop(budget, router.requestBudget(), NodeClock.ofSystem()),
                                 router.loopContext(opened.eventLoop())));
             }
         }));

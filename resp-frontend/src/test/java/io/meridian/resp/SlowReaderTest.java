@@ -3,7 +3,7 @@ package io.meridian.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.testing.Suite;
+import io.meridian.testkit.Suite;
 import io.netty.util.concurrent.MockTicker;
 import io.netty.util.concurrent.Ticker;
 import java.util.concurrent.FutureTask;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ class SlowSocketTest {
     }
 
     @Test
+    @Tag("long")
     void aSlowReaderIsKeptAndAStoppedOneIsDisconnected(@TempDir Path folder) throws Exception {
         SelfSignedTls tls = SelfSignedTls.in(folder);
         List<RespFixture> nodes = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.testing.SingleNode;
+import io.meridian.time.NodeClock;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -58,7 +59,7 @@ class UnauthenticatedClientTest {
                         RespFixture.LIMITS,
                         ClientOrigins.DIRECT,
                         new RespLoop(
-                                new InputBudget(1 << 20, 1 << 20), node.router().requestBudget()),
+                                new InputBudget(1 << 20, 1 << 20), node.router().requestBudget(), NodeClock.ofSystem()),
                         node.router().loopContext(opened.eventLoop()));
                 opened.pipeline().addLast(connection[0]);
             }

@@ -20,7 +20,12 @@ final class HeldInput {
     /** The estimated heap size of a part, without its content. */
     private static final int PART_BYTES = 128;
 
-    /** An HTTP/1.1 connection is not read meanwhile, so this need only cover one socket read. */
+    /**
+     * Limit (http): Input behind a request whose database is being looked up | {CONNECTION_BYTES_MAX} per HTTP/1.1
+     * connection, which is not read meanwhile; {STREAM_BYTES_MAX} per HTTP/2 stream | 503
+     *
+     * <p>An HTTP/1.1 connection is not read meanwhile, so this need only cover one socket read.
+     */
     private static final int CONNECTION_BYTES_MAX = 128 * 1024;
 
     private static final int STREAM_BYTES_MAX = 16 * 1024;

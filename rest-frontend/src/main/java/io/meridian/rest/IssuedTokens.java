@@ -17,7 +17,12 @@ import java.util.Optional;
  * wait for what other clients at the same address have seen. Thread-safe.
  */
 final class IssuedTokens {
-    /** The least recently used client is evicted first. By then most nodes have applied what it had seen. */
+    /**
+     * Limit (http): Session tokens remembered for REST clients that send them late | {CLIENTS_MAX} clients | The least
+     * recently used is dropped
+     *
+     * <p>By then most nodes have applied what it had seen.
+     */
     static final int CLIENTS_MAX = 10_000;
 
     private final Map<Client, SessionToken> latest = new LinkedHashMap<>(16, 0.75f, true) {

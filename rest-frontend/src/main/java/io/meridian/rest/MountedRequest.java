@@ -29,6 +29,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps reading while the request runs, to notice a disconnect. A pipelined request is therefore dropped, and
  * the connection closes after the response, which tells the client to send it again.
+ *
+ * <p>Limit (management): Bodies and responses of a [database's REST API](../guides/databases.md#a-databases-rest-api)
+ * at the console port | Those of the REST port, from the same budgets. No body is buffered before the caller and the
+ * database are checked | As on the REST port
+ *
+ * <p>Limit (management): Requests pipelined behind one to a database's REST API | None | They are dropped, and the
+ * connection closes after the response
  */
 final class MountedRequest extends ChannelInboundHandlerAdapter {
     /** How often the credential of an event stream or a blocked command is checked. */

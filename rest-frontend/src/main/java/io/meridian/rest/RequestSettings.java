@@ -75,7 +75,8 @@ final class RequestSettings {
 
     /**
      * The access with which a request reaches a route; empty, and audited, if it has none or the database refuses the
-     * client. A requirement to sign does not apply: routes run no commands, and Prometheus cannot sign (docs/usage.md).
+     * client. A requirement to sign does not apply: routes run no commands, and Prometheus cannot sign
+     * (docs/guides/usage.md).
      */
     static Optional<Access> admitToRoute(Optional<Access> opened, ClientOrigin origin, RestConnection connection) {
         try {

@@ -44,10 +44,16 @@ import org.slf4j.LoggerFactory;
  * One HTTP/1.1 connection, HTTP/2 stream or {@link MountedRequest}. Processes its requests one at a time, in order.
  *
  * <p>Confined to the event loop, except for {@link #kill}.
+ *
+ * <p>Limit (http): Requests pipelined behind an event stream | None | They are dropped, since the stream ends with its
+ * connection
  */
 final class RestConnection extends SimpleChannelInboundHandler<Object> implements Connection, FeedContext {
     private static final Logger LOG = LoggerFactory.getLogger(RestConnection.class);
-    /** The socket is not read while this many requests, or bytes of their bodies, are queued behind the current one. */
+    /**
+     * Limit (http): Queued requests of an HTTP/1.1 connection | {QUEUED_MAX}, or {QUEUED_BYTES_MAX} | Its socket is not
+     * read
+     */
     private static final int QUEUED_MAX = 32;
 
     private static final int QUEUED_BYTES_MAX = 1024 * 1024;

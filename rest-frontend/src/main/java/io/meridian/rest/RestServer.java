@@ -31,6 +31,7 @@ import io.meridian.router.common.Access;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
+import io.meridian.time.NodeClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -53,19 +54,25 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The REST port: accepts connections from HTTP clients. */
 public final class RestServer implements AutoCloseable {
+    /**
+     * Limit (http): Unread responses of an HTTP/1.1 connection | {UNREAD_BYTES_MAX} plus one response | No further
+     * request starts
+     */
+    private static final int UNREAD_BYTES_MAX = 48 * 1024;
+
     private static final int READ_BYTES_MAX = 32 * 1024;
-    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(16 * 1024, 48 * 1024);
+    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(16 * 1024, UNREAD_BYTES_MAX);
 
     private static final long FLUSH_MILLIS = 1_000;
     private static final long POLL_NANOS = 5_000_000;
 
+    private final NodeClock clock;
     private final Router router;
     private final RestLimits limits;
     private final UnsentResponseBudget unsent;
@@ -135,7 +142,7 @@ public final class RestServer implements AutoCloseable {
         this(
                 router,
                 limits,
-                System::nanoTime,
+                router.clock()::nanos,
                 health,
                 routes,
                 services,
@@ -168,6 +175,7 @@ public final class RestServer implements AutoCloseable {
             ClientOrigins origins,
             InetSocketAddress address)
             throws BindException {
+        this.clock = router.clock();
         this.router = router;
         this.limits = limits;
         this.unsent = new UnsentResponseBudget(limits.unsentBytesMax());
@@ -200,7 +208,8 @@ public final class RestServer implements AutoCloseable {
                 limits.connectionsMax(),
                 router.counters(),
                 new ClientPort.Protocol(
-                        "REST", this::initConnection, ConnectionRejector::install, ConnectionRejector::needsTls));
+                        "REST", this::initConnection, ConnectionRejector::install, ConnectionRejector::needsTls),
+                clock);
     }
 
     private void initConnection(Channel channel) {
@@ -433,15 +442,15 @@ public final class RestServer implements AutoCloseable {
 
     /** Waits briefly until all HTTP/2 responses are sent, which depends on the clients' flow-control windows. */
     private void awaitSent() {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FLUSH_MILLIS);
+        long deadline = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(FLUSH_MILLIS);
         LongAdder unsent = new LongAdder();
         while (true) {
             unsent.reset();
             port.onEach(channel -> unsent.add(Http2Connection.unsentBytes(channel)));
-            if (unsent.sum() == 0 || System.nanoTime() - deadline >= 0) {
+            if (unsent.sum() == 0 || clock.nanos() - deadline >= 0) {
                 return;
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            clock.park(POLL_NANOS);
         }
     }
 

@@ -3,7 +3,6 @@ package io.meridian.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -13,6 +12,8 @@ import io.meridian.rest.HttpPeer.Answer;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.transport.Http2Connection;
 import io.meridian.router.testing.SingleNode;
+import io.meridian.testkit.Prerequisites;
+import io.meridian.testkit.Program;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
@@ -469,9 +470,9 @@ class Http2Test {
                     HttpResponse.BodyHandlers.ofString());
             assertThat(answer.body()).isEqualTo("{\"result\":\"OK\"}");
         }
-        boolean hasCurl = output("curl", "--version").contains("HTTP2");
-        if (!"true".equals(System.getenv("CI"))) {
-            assumeTrue(hasCurl, "no curl that speaks HTTP/2");
+        Program.require("curl", "apt install curl");
+        if (!output("curl", "--version").contains("HTTP2")) {
+            Prerequisites.missing("there is no curl that speaks HTTP/2");
         }
         String[] curl = {
             "curl",
@@ -499,15 +500,7 @@ class Http2Test {
         return all;
     }
 
-    private static String output(String... command) throws IOException, InterruptedException {
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            process.waitFor();
-            return output;
-        } catch (IOException missing) {
-            return "";
-        }
+    private static String output(String... command) {
+        return Program.run(List.of(command), Map.of()).output();
     }
 }

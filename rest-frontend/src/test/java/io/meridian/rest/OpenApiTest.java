@@ -172,18 +172,18 @@ class OpenApiTest {
         all.put("command 400", http -> http.post("/", "[\"INCR\",\"text\"]"));
         all.put("command 401", http -> http.askWithoutToken("POST", "/", "[\"PING\"]"));
         all.put("command 413", http -> http.post("/", "[\"SET\",\"k\",\"" + LARGE + "\"]"));
-        all.put("command 503", http -> withoutLeader(() -> http.post("/", "[\"SET\",\"k\",\"v\"]")));
+        all.put("command 503", _ -> withoutLeader(http -> http.post("/", "[\"SET\",\"k\",\"v\"]")));
         all.put("command default", http -> http.post("/", "[\"PING\"]", LARGE_HEADER));
         all.put("commandInPath 200", http -> http.ask("GET", "/lrange/list/0/-1", ""));
         all.put("commandInPath 400", http -> http.ask("GET", "/incr/text", ""));
         all.put("commandInPath 401", http -> http.askWithoutToken("GET", "/get/k", ""));
-        all.put("commandInPath 503", http -> withoutLeader(() -> http.ask("GET", "/set/k/v", "")));
+        all.put("commandInPath 503", _ -> withoutLeader(http -> http.ask("GET", "/set/k/v", "")));
         all.put("commandInPath default", http -> http.ask("GET", "/get/k", "", LARGE_HEADER));
         all.put("commandInPathWithBody 200", http -> http.ask("POST", "/get", "k"));
         all.put("commandInPathWithBody 400", http -> http.ask("POST", "/incr", "text"));
         all.put("commandInPathWithBody 401", http -> http.askWithoutToken("POST", "/get", "k"));
         all.put("commandInPathWithBody 413", http -> http.ask("POST", "/set/k", LARGE));
-        all.put("commandInPathWithBody 503", http -> withoutLeader(() -> http.ask("POST", "/set/k", "v")));
+        all.put("commandInPathWithBody 503", _ -> withoutLeader(http -> http.ask("POST", "/set/k", "v")));
         all.put("commandInPathWithBody default", http -> http.ask("POST", "/get", "k", LARGE_HEADER));
         all.put("subscribe 401", http -> http.askWithoutToken("POST", "/subscribe/chat", ""));
         all.put("subscribe default", http -> http.ask("POST", "/subscribe/chat", "", LARGE_HEADER));
@@ -201,7 +201,7 @@ class OpenApiTest {
         all.put("transaction 400", http -> http.post("/multi-exec", NULL_WORD));
         all.put("transaction 401", http -> http.askWithoutToken("POST", "/multi-exec", READ));
         all.put("transaction 413", http -> http.post("/multi-exec", "[\"" + LARGE.repeat(10) + "\"]"));
-        all.put("transaction 503", http -> withoutLeader(() -> http.post("/multi-exec", "[[\"SET\",\"k\",\"v\"]]")));
+        all.put("transaction 503", _ -> withoutLeader(http -> http.post("/multi-exec", "[[\"SET\",\"k\",\"v\"]]")));
         all.put("transaction default", http -> http.post("/multi-exec", READ, LARGE_HEADER));
         all.put("graphql 401", http -> http.askWithoutToken("POST", "/graphql", "{}"));
         all.put("graphql default", http -> http.post("/graphql", "{}", LARGE_HEADER));
@@ -330,12 +330,10 @@ class OpenApiTest {
         return all;
     }
 
-    private Answer withoutLeader(java.util.function.Supplier<Answer> request) {
-        rest.node().replica().lead(false);
-        try {
-            return request.get();
-        } finally {
-            rest.node().replica().lead(true);
+    private static Answer withoutLeader(Function<HttpPeer, Answer> request) {
+        try (RestFixture leaderless = RestFixture.withoutLeader();
+                HttpPeer http = leaderless.connect()) {
+            return request.apply(http);
         }
     }
 

@@ -16,6 +16,7 @@ import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.token.SessionToken;
+import io.meridian.testkit.Await;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.net.BindException;
@@ -32,7 +33,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -109,6 +109,11 @@ public final class RestFixture implements AutoCloseable {
     /** Starts a server with timeouts so long that no test reaches them. */
     public static RestFixture start() {
         return new RestFixture(limits(60_000, 60_000));
+    }
+
+    /** Starts a server whose writes soon fail for lack of a leader. */
+    static RestFixture withoutLeader() {
+        return new RestFixture(SingleNode.withoutLeader(), limits(60_000, 60_000), System::nanoTime);
     }
 
     /** Starts a server with additional routes. */
@@ -248,15 +253,9 @@ public final class RestFixture implements AutoCloseable {
         part.orTimeout(20, TimeUnit.SECONDS).join();
     }
 
-    /** Waits for the condition, and fails after ten seconds. */
+    /** Gives up before the timeouts of {@link #start()} and a stream's keep-alive could make the condition true. */
     public static void eventually(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("timed out waiting for: " + what);
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(what, Duration.ofSeconds(10), condition);
     }
 
     @Override

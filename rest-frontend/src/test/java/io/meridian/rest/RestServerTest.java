@@ -63,7 +63,7 @@ class RestServerTest {
                 http.ask("GET", "/nosuch/a", ""),
                 400,
                 "{\"error\":\"ERR Command is not available: 'nosuch'. See"
-                        + " docs/compatibility.md of Meridian for details\"}");
+                        + " docs/reference/commands.md of Meridian for details\"}");
         is(
                 http.post("/", "[\"client\",\"list\"]"),
                 400,
@@ -200,7 +200,7 @@ class RestServerTest {
                 "[{\"result\":\"OK\"},{\"result\":2},{\"error\":\"WRONGTYPE Operation against a key holding the wrong"
                         + " kind of value\"},{\"error\":\"ERR Command \\\"MULTI\\\" is not allowed in REST or it has a"
                         + " special context path\"},{\"error\":\"ERR Command is not available: 'NOSUCH'. See"
-                        + " docs/compatibility.md of Meridian for details\"},{\"result\":\"2\"}]");
+                        + " docs/reference/commands.md of Meridian for details\"},{\"result\":\"2\"}]");
         is(http.post("/pipeline", "[]"), 400, "{\"error\":\"ERR empty pipeline request\"}");
         is(
                 http.post("/pipeline", "[[\"SET\",\"b\",1],[\"SET\",\"b\",null]]"),
@@ -220,7 +220,7 @@ class RestServerTest {
                 http.post("/multi-exec", "[[\"SET\",\"a\",\"y\"],[\"NOSUCH\"]]"),
                 400,
                 "{\"error\":\"ERR Command is not available: 'NOSUCH'. See"
-                        + " docs/compatibility.md of Meridian for details\"}");
+                        + " docs/reference/commands.md of Meridian for details\"}");
         is(
                 http.post("/multi-exec", "[[\"SET\",\"a\",\"y\"],[\"EXEC\"]]"),
                 400,
@@ -271,7 +271,7 @@ class RestServerTest {
                 "$1\r\n"
                         + "b\r\n"
                         + "-ERR Command is not available: 'NOSUCH'. See"
-                        + " docs/compatibility.md of Meridian for details\r\n"
+                        + " docs/reference/commands.md of Meridian for details\r\n"
                         + ":1\r\n");
         is(http.post("/multi-exec", "[[\"GET\",\"a\"]]", header), 200, "[{\"result\":\"b\"}]");
         is(http.ask("GET", "/get/a", "", "Upstash-Response-Format: json"), 200, "{\"result\":\"b\"}");
@@ -317,7 +317,7 @@ class RestServerTest {
                 http.post("/multi-exec", "[[\"NOSUCH\"]]", "Upstash-Response-Format: resp2"),
                 400,
                 "{\"error\":\"ERR Command is not available: 'NOSUCH'. See"
-                        + " docs/compatibility.md of Meridian for details\"}");
+                        + " docs/reference/commands.md of Meridian for details\"}");
         is(http.post("/multi-exec", "", "Upstash-Response-Format: resp2"), 400, "{\"error\":\"EOF\"}");
         is(http.post("/multi-exec", "[[\"PING\"]]", "Upstash-Response-Format: xml"), 200, "[{\"result\":\"PONG\"}]");
         is(

@@ -3,6 +3,7 @@ package io.meridian.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,8 +32,8 @@ class RestSpecificationTest {
     private static final Pattern STATEMENT = Pattern.compile("(?m)^- ");
     private static final Pattern STEP = Pattern.compile("\n(?! )");
 
-    private final Path root = root();
-    private final List<Path> tests = tests(root);
+    private final Path root = SourceTree.ROOT;
+    private final List<Path> tests = tests();
     private final RestFixture rest = RestFixture.start();
 
     RestSpecificationTest() throws IOException {}
@@ -98,20 +99,11 @@ class RestSpecificationTest {
         assertThat(isThere).as("there is a test %s", name).isTrue();
     }
 
-    private static Path root() {
-        Path path = Path.of("").toAbsolutePath();
-        while (!Files.exists(path.resolve("bin/meridian"))) {
-            path = Objects.requireNonNull(path.getParent(), "not in a source tree");
-        }
-        return path;
-    }
-
-    private static List<Path> tests(Path root) throws IOException {
+    private static List<Path> tests() throws IOException {
         List<Path> tests = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(root)) {
-            for (Path sources : modules.map(module -> module.resolve("src/test/java"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
+        for (Path module : SourceTree.modules()) {
+            Path sources = module.resolve("src/test/java");
+            if (Files.isDirectory(sources)) {
                 try (Stream<Path> files = Files.walk(sources)) {
                     files.forEach(tests::add);
                 }

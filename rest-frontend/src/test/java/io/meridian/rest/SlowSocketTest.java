@@ -8,6 +8,7 @@ import io.meridian.rest.message.RestLimits;
 import io.meridian.router.testing.SingleNode;
 import java.io.IOException;
 import java.net.Socket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow and stopped readers on real sockets, whose buffers hide progress. */
@@ -22,6 +23,7 @@ class SlowSocketTest {
     private static final int STEP_BYTES = 12 << 10;
 
     @Test
+    @Tag("long")
     void aSlowReaderIsKeptAndAStoppedOneIsDisconnected() throws Exception {
         RestLimits limits = new RestLimits(32 << 20, 32 << 20, 32 << 20, 4096, 10, 10, 4_000, 3_600_000);
         long start = System.nanoTime();

@@ -94,8 +94,9 @@ final class EdgeCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:MERIDIAN_CONFIG}",
-            description = "A configuration file; see docs/edge.md. MERIDIAN_* variables override it, and options "
-                    + "override both. Defaults to MERIDIAN_CONFIG")
+            description =
+                    "A configuration file; see docs/guides/edge.md. MERIDIAN_* variables override it, and options "
+                            + "override both. Defaults to MERIDIAN_CONFIG")
     private @Nullable Path file;
 
     @Option(names = "--check", description = "Only validate the configuration")

@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethodWher
 import static com.tngtech.archunit.lang.conditions.ArchConditions.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -18,6 +19,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,22 +37,22 @@ final class ArchitectureTest {
      * may depend only on packages before it.
      */
     private static final String PACKAGE_ORDER = """
-            proto rpc
+            time failpoint proto rpc
 
             lua lua.text lua.runtime lua.compiler lua.library.common lua.library.string lua.library.json
             lua.library.binary lua.library
 
             engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
-            engine.topic.model engine.topic.capture engine.database engine.placement engine.queue.model engine.usage
-            engine.script engine.packed engine.keyspace engine.option engine.command
-            engine.topic engine.topic.redis
+            engine.database engine.topic.model engine.placement engine.queue.model engine.usage
+            engine.script engine.part engine.packed engine.keyspace engine.option engine.command
+            engine.topic.capture engine.topic engine.topic.redis engine.topic.saved engine.queue
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
             engine.family.hash engine.family.stream engine.family.json.document engine.family.json.path
             engine.family.json engine.family.generic engine.family.dump engine.family.script engine.family.pubsub
             engine.family.acl engine.family.connection engine.family.cluster engine.family.server
             engine.family.catalog
-            engine.queue engine.queue.inspect
+            engine.queue.inspect
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.operation engine.family.queue
@@ -118,6 +120,11 @@ final class ArchitectureTest {
 
     private static final int PACKAGE_CLASSES_MAX = 32;
 
+    /** How many top-level classes may all depend on each other. */
+    private static final int CYCLE_CLASSES_MAX = 20;
+
+    private static final int KEYSPACE_CYCLE_CLASSES_MAX = 4;
+
     /** The minimum number of classes per module, because a rule that sees no classes passes vacuously. */
     private static final Map<String, Integer> CLASSES_MIN = Map.ofEntries(
             Map.entry("proto", 20),
@@ -142,6 +149,7 @@ final class ArchitectureTest {
         all = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/test-classes/"))
+                .withImportOption(location -> !location.contains("/io/meridian/testkit/"))
                 .importPackages("io.meridian");
     }
 
@@ -155,6 +163,8 @@ final class ArchitectureTest {
 
     @Test
     void modulesImportOnlyWhatTheyMay() {
+        allows("time");
+        allows("failpoint");
         allows("proto");
         allows("rpc");
         allows("lua");
@@ -183,6 +193,9 @@ final class ArchitectureTest {
 
     private static void allows(String module, String... imports) {
         List<String> packages = new ArrayList<>(List.of("io.meridian." + module + ".."));
+        if (!Set.of("lua", "engine", "metadata").contains(module)) {
+            packages.addAll(List.of("io.meridian.time", "io.meridian.failpoint"));
+        }
         for (String each : imports) {
             packages.add("io.meridian." + each + "..");
         }
@@ -239,6 +252,49 @@ final class ArchitectureTest {
         sizes.forEach((name, size) -> assertThat(size)
                 .as("top-level classes in %s: split the package by subject", name)
                 .isLessThanOrEqualTo(PACKAGE_CLASSES_MAX));
+    }
+
+    @Test
+    void theKeyspaceAndThePartsKnowNoService() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "io.meridian.engine.database", "io.meridian.engine.keyspace", "io.meridian.engine.part")
+                .should()
+                .dependOnClassesThat(describe(
+                        "belong to the queue or the topics, which must react through DatabasePart",
+                        seen -> seen.getName()
+                                .matches("io\\.meridian\\..*(\\.(queue|topic|segment)\\.|Queue|Topic).*")))
+                .check(all);
+    }
+
+    /** Because of the package order, a cycle lies within one package. */
+    @Test
+    void classCyclesStaySmall() {
+        Map<String, Set<String>> reachable = new TreeMap<>();
+        for (JavaClass origin : all.that(not(resideInAnyPackage("io.meridian.proto")))) {
+            Set<String> targets = reachable.computeIfAbsent(topLevelNameOf(origin), _ -> new TreeSet<>());
+            origin.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(target -> target.getPackageName().equals(origin.getPackageName()))
+                    .forEach(target -> targets.add(topLevelNameOf(target)));
+        }
+        // Warshall's transitive closure.
+        reachable.forEach((via, further) -> reachable.values().stream()
+                .filter(targets -> targets.contains(via))
+                .forEach(targets -> targets.addAll(List.copyOf(further))));
+        reachable.forEach((name, targets) -> assertThat(targets.stream()
+                        .filter(target ->
+                                reachable.getOrDefault(target, Set.of()).contains(name)))
+                .as("the cycle of %s: pass in what a class needs, instead of the object that has it", name)
+                .hasSizeLessThanOrEqualTo(
+                        name.startsWith("io.meridian.engine.keyspace.")
+                                ? KEYSPACE_CYCLE_CLASSES_MAX
+                                : CYCLE_CLASSES_MAX));
+    }
+
+    private static String topLevelNameOf(JavaClass type) {
+        return type.getName().replaceAll("\\$.*", "");
     }
 
     @Test
@@ -303,32 +359,56 @@ final class ArchitectureTest {
                 .check(all);
     }
 
-    /** Only real I/O may read the system clock; everything else takes its time from a context object. */
+    /** A simulation can control a node's time only if all of the node takes it from its {@code NodeClock}. */
     @Test
-    void storeAndRouterUseTheInjectedClock() {
+    void nodesUseTheInjectedClock() {
         onlyAccessedBy(
-                "java.lang.System.(nanoTime|currentTimeMillis)|java.time.\\w+.(now|system\\w*)"
+                all,
+                "java.lang.System.(nanoTime|currentTimeMillis)|java.time.\\w+.(now|system\\w*|tick\\w*)"
+                        + "|java.lang.Thread.sleep|java.util.concurrent.TimeUnit.sleep"
+                        + "|java.util.concurrent.locks.LockSupport.park(Nanos|Until)"
                         + "|com.alipay.sofa.jraft.util.Utils.(monotonic|now)\\w+",
-                // The real clocks.
-                "store.time.NodeClock",
-                "router.common.SystemEnvironment",
-                // Sockets.
-                "store.peer",
-                "store.transport",
-                "router.listener",
-                // The duration of disk writes, lock waits and garbage collections.
-                "store.files",
+                // The real clock.
+                "time.NodeClock",
+                // JRaft's timers and timestamps, and the delays on Netty's timer: their clocks cannot be replaced.
+                "store.timer",
+                "store.raft.NonBlockingNode",
+                "store.peer.LinkDelayHandler",
+                // Waits for another thread or for the garbage collector, which make progress in real time.
                 "store.lock",
                 "store.memory.MemoryPauses",
+                // The heap and the log belong to the process, which may have several nodes.
                 "store.memory.HeapSpace",
-                // JRaft's timers and timestamps, whose clock cannot be replaced.
-                "store.timer",
-                "store.raft.NonBlockingNode");
+                "server.heap",
+                "server.log",
+                "router.listener.ProxyHeader",
+                // Outside parties compare certificates and spans with real time.
+                "server.tls",
+                "server.trace",
+                // Clients of the nodes.
+                "server.cli",
+                "server.demo",
+                "server.DemoCommand");
+    }
+
+    /** Otherwise a component could bypass the rule above with a clock of its own. */
+    @Test
+    void onlyEntryPointsCreateAClock() {
+        onlyAccessedBy(
+                all,
+                "io.meridian.time.NodeClock.(ofSystem|<init>)",
+                "time.NodeClock",
+                "server.node.Node",
+                "server.edge.EdgeServer",
+                "server.cli",
+                "server.demo");
+        noFields().that().areStatic().should().haveRawType(NodeClock.class).check(all);
     }
 
     @Test
     void storeAndRouterUseTheInjectedRandomness() {
         onlyAccessedBy(
+                storeAndRouter(),
                 "java.util.concurrent.ThreadLocalRandom.current|java.(util|security).\\w*Random.(<init>|getInstance\\w*)"
                         + "|java.lang.Math.random|java.util.UUID.randomUUID"
                         + "|java.util.random.RandomGenerator.(of|getDefault)",
@@ -344,35 +424,34 @@ final class ArchitectureTest {
                 "store.peer");
     }
 
-    /** Otherwise a class could bypass the two rules above by using the real environment directly. */
+    /** Otherwise a class could bypass the rule above by using the real environment directly. */
     @Test
     void theRealEnvironmentIsOnlyADefault() {
         onlyAccessedBy(
-                "io.meridian.[\\w.]+.(Environment.SYSTEM|StoreEnvironment.(SYSTEM_RANDOM|ofSystem)|NodeClock.ofSystem)",
-                // The definitions.
+                storeAndRouter(),
+                "io.meridian.[\\w.]+.(Environment.of|StoreEnvironment.(SYSTEM_RANDOM|ofSystem))",
+                // The definition.
                 "store.common.StoreEnvironment",
-                "router.common.Environment",
-                // Each has an overload that takes the environment or the clock from its caller.
-                "store.Store",
-                "store.raft.RaftStorage",
-                "router.Router",
-                "router.forward.ForwardClient",
-                "router.local.LongReads",
-                "router.stats.Counters");
+                // It has an overload that takes the environment from its caller.
+                "store.Store");
+    }
+
+    private static JavaClasses storeAndRouter() {
+        return all.that(resideInAnyPackage("io.meridian.store..", "io.meridian.router.."));
     }
 
     /**
-     * Checks which code of the store and the router calls, references or reads certain members.
+     * Checks which of some classes calls, references or reads certain members.
      *
      * @param members a regular expression for the qualified names of the members
      * @param allowed packages or top-level classes below {@code io.meridian}; each must still need its exemption
      */
-    private static void onlyAccessedBy(String members, String... allowed) {
+    private static void onlyAccessedBy(JavaClasses origins, String members, String... allowed) {
         Pattern pattern = Pattern.compile(members);
         Set<String> exempt = Set.of(allowed);
         Set<String> used = new TreeSet<>();
         List<String> violations = new ArrayList<>();
-        for (JavaClass origin : all.that(resideInAnyPackage("io.meridian.store..", "io.meridian.router.."))) {
+        for (JavaClass origin : origins) {
             String type = origin.getName().replaceAll("^io\\.meridian\\.|\\$.*", "");
             String user = exempt.contains(type) ? type : type.substring(0, type.lastIndexOf('.'));
             for (JavaAccess<?> access : origin.getAccessesFromSelf()) {
@@ -386,7 +465,7 @@ final class ArchitectureTest {
             }
         }
         assertThat(violations)
-                .as("take time and randomness from StoreContext or Environment")
+                .as("take time from the node's NodeClock, and randomness from StoreContext or Environment")
                 .isEmpty();
         assertThat(used).as("remove the exemptions that are no longer needed").containsAll(exempt);
     }
@@ -405,6 +484,7 @@ final class ArchitectureTest {
                         "io.meridian.engine.database..",
                         "io.meridian.engine.placement..",
                         "io.meridian.engine.script..",
+                        "io.meridian.engine.part..",
                         "io.meridian.engine.packed..",
                         "io.meridian.engine.keyspace..",
                         "io.meridian.engine.option..",
@@ -429,6 +509,7 @@ final class ArchitectureTest {
                         "io.meridian.engine.database..",
                         "io.meridian.engine.placement..",
                         "io.meridian.engine.script..",
+                        "io.meridian.engine.part..",
                         "io.meridian.engine.packed..",
                         "io.meridian.engine.keyspace..",
                         "io.meridian.engine.option..",

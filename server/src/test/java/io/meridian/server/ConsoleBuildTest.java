@@ -3,8 +3,9 @@ package io.meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Program.Result;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.Program.Result;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,14 +31,14 @@ final class ConsoleBuildTest {
             #!/bin/sh
             build/console optional >/dev/null || exit
             rm -rf server/target/meridian && mkdir -p server/target/meridian
-            [ ! -e console/target/omitted ] || cp console/target/omitted server/target/meridian/no-console
+            [ ! -e control-plane/console/target/omitted ] || cp control-plane/console/target/omitted server/target/meridian/no-console
             """;
 
     private static final String NPM = """
             #!/bin/sh
-            echo "$1" >>../../npm-calls
+            echo "$1" >>../../../npm-calls
             case $1 in
-                ci) [ ! -e ../../offline ] && mkdir -p node_modules && touch node_modules/.package-lock.json ;;
+                ci) [ ! -e ../../../offline ] && mkdir -p node_modules && touch node_modules/.package-lock.json ;;
                 run) mkdir -p target/site/assets && cp src/main.tsx target/site/assets/a.js && touch target/site/index.html ;;
             esac
             """;
@@ -51,10 +52,12 @@ final class ConsoleBuildTest {
 
     @BeforeEach
     void makeTree() throws IOException {
+        write("tree/build/manual", "#!/bin/sh\n");
         for (String script : List.of("bin/meridian", "build/dev", "build/console")) {
-            write("tree/" + script, Files.readString(Path.of("..", script)));
+            write("tree/" + script, Files.readString(SourceTree.ROOT.resolve(script)));
         }
-        for (String file : List.of("pom.xml", "console/package-lock.json", "console/src/main.tsx")) {
+        for (String file :
+                List.of("pom.xml", "control-plane/console/package-lock.json", "control-plane/console/src/main.tsx")) {
             write("tree/" + file, "");
         }
         write("jdk/bin/java", "#!/bin/sh\n");
@@ -79,7 +82,7 @@ final class ConsoleBuildTest {
         installNode("v20.19.0");
 
         assertThat(build()).startsWith(BUILDS).doesNotContain("without");
-        assertThat(folder.resolve("tree/console/target/site/.files"))
+        assertThat(folder.resolve("tree/control-plane/console/target/site/.files"))
                 .hasContent("assets/a.js\nassets/a.js.gz\nindex.html\nindex.html.gz");
         assertThat(build()).isEmpty();
     }
@@ -119,7 +122,7 @@ final class ConsoleBuildTest {
     void npmRunsOnlyForChangedSources() throws IOException {
         installNode("v22.12.0");
         var _ = build();
-        Path source = folder.resolve("tree/console/src/main.tsx");
+        Path source = folder.resolve("tree/control-plane/console/src/main.tsx");
         FileTime later = FileTime.from(Instant.now().plusSeconds(3600));
 
         Files.setLastModifiedTime(source, later);
@@ -129,7 +132,8 @@ final class ConsoleBuildTest {
         Files.setLastModifiedTime(Files.writeString(source, "changed"), later);
         assertThat(build()).startsWith(BUILDS);
         assertThat(folder.resolve("npm-calls")).hasContent("ci\nrun\nrun");
-        assertThat(folder.resolve("tree/console/target/site/assets/a.js")).hasContent("changed");
+        assertThat(folder.resolve("tree/control-plane/console/target/site/assets/a.js"))
+                .hasContent("changed");
     }
 
     @Test

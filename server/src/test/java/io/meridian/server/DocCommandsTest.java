@@ -3,6 +3,7 @@ package io.meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,7 +20,7 @@ import picocli.CommandLine;
 
 /** Passes the {@code meridian} command lines in the documentation to the real parser. */
 final class DocCommandsTest {
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = SourceTree.ROOT;
     /** Matches the optional node name and the arguments of a command, up to a comment, redirection or next command. */
     private static final Pattern LINE = Pattern.compile("(?:MERIDIAN_NODE=(\\S+) )?"
             + "(?:\\bbin/|-- )meridian ((?:server|edge|demo|database|config|admin|certs|version)\\b[^`'\\n#|&;>]*?)"
@@ -33,7 +34,7 @@ final class DocCommandsTest {
 
     @Test
     void theDeploymentPagesCommandsAcceptItsConfiguration() throws IOException {
-        MatchResult cluster = CLUSTER.matcher(Files.readString(ROOT.resolve("docs/deploy.md")))
+        MatchResult cluster = CLUSTER.matcher(Files.readString(ROOT.resolve("docs/operations/deploy.md")))
                 .results()
                 .findFirst()
                 .orElseThrow();
@@ -65,12 +66,13 @@ final class DocCommandsTest {
 
     @Test
     void everyDocumentedCommandLineParses() throws IOException {
+        CommandLine parser = Meridian.commandLine();
         int lines = 0;
         for (Path page : pages()) {
             for (MatchResult line :
                     LINE.matcher(Files.readString(page)).results().toList()) {
                 try {
-                    var _ = Meridian.commandLine().parseArgs(args(line).toArray(String[]::new));
+                    var _ = parser.parseArgs(args(line).toArray(String[]::new));
                 } catch (CommandLine.MissingParameterException _) {
                     // Prose may mention a command without its required arguments.
                 } catch (CommandLine.ParameterException refused) {
@@ -89,8 +91,10 @@ final class DocCommandsTest {
     private static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>();
         for (String place : List.of(".", "docs", "k8s", "examples", "chaos-tests")) {
-            try (Stream<Path> files = Files.list(ROOT.resolve(place))) {
-                files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+            try (Stream<Path> files = Files.walk(ROOT.resolve(place), place.equals("docs") ? 2 : 1)) {
+                // The decision records are an archive.
+                files.filter(file -> file.toString().endsWith(".md") && !file.startsWith(ROOT.resolve("docs/adr")))
+                        .forEach(pages::add);
             }
         }
         return pages;

@@ -3,8 +3,9 @@ package io.meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Program.Result;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.Program.Result;
+import io.meridian.testkit.SourceTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,9 +30,10 @@ final class LauncherBuildTest {
 
     @BeforeEach
     void makeTree() throws IOException {
-        launcher = program("tree/bin/meridian", Files.readString(Path.of("..", "bin", "meridian")));
-        program("tree/build/dev", Files.readString(Path.of("..", "build", "dev")));
-        Files.copy(Path.of("..", "bin", "jvm.args"), launcher.resolveSibling("jvm.args"));
+        launcher = program("tree/bin/meridian", Files.readString(SourceTree.ROOT.resolve("bin/meridian")));
+        program("tree/build/dev", Files.readString(SourceTree.ROOT.resolve("build/dev")));
+        program("tree/build/manual", "#!/bin/sh\n");
+        Files.copy(SourceTree.ROOT.resolve("bin/jvm.args"), launcher.resolveSibling("jvm.args"));
         program("jdk/bin/java", "#!/bin/sh\necho \"started with $*\"\n");
         Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
     }
@@ -87,7 +89,7 @@ final class LauncherBuildTest {
         // Far apart, because file timestamps may be coarse.
         FileTime later = FileTime.from(Instant.now().plusSeconds(3600));
         FileTime latest = FileTime.from(Instant.now().plusSeconds(7200));
-        String poms = Files.readString(Path.of("..", "pom.xml"));
+        String poms = Files.readString(SourceTree.ROOT.resolve("pom.xml"));
         String server = "<module>server</module>";
         List<String> modules = MODULE.matcher(poms.substring(0, poms.indexOf(server) + server.length()))
                 .results()
@@ -118,7 +120,7 @@ final class LauncherBuildTest {
         // Waits for one full progress interval.
         String wait = "now() { wc -l <" + pauses + "; }; end=$(($(now) + 2)); until [ $(now) -ge $end ]; do"
                 + " /bin/sleep 0.1; done\n";
-        program("programs/mvn", "#!/bin/sh\n" + wait + "mkdir -p engine/target\n" + wait);
+        program("programs/mvn", "#!/bin/sh\n" + wait + "mkdir -p core/engine/target\n" + wait);
         program(
                 "jdk/bin/java",
                 "#!/bin/sh\ncase \" $* \" in *\" rehearse \"*) " + wait.strip()

@@ -4,8 +4,10 @@ package io.meridian.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.value.HeapBytes;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Program.Result;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.Program.Result;
+import io.meridian.testkit.SourceTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,9 +76,10 @@ final class LauncherTest {
         jdk = Files.createDirectory(folder.resolve("jdk"));
         Files.createDirectory(tree.resolve("target"));
         Files.writeString(tree.resolve("pom.xml"), "");
-        executable(tree.resolve("bin/meridian"), Files.readString(Path.of("..", "bin", "meridian")));
-        executable(tree.resolve("build/dev"), Files.readString(Path.of("..", "build", "dev")));
-        Files.copy(Path.of("..", "bin", "jvm.args"), tree.resolve("bin/jvm.args"));
+        executable(tree.resolve("bin/meridian"), Files.readString(SourceTree.ROOT.resolve("bin/meridian")));
+        executable(tree.resolve("build/dev"), Files.readString(SourceTree.ROOT.resolve("build/dev")));
+        executable(tree.resolve("build/manual"), "#!/bin/sh\n");
+        Files.copy(SourceTree.ROOT.resolve("bin/jvm.args"), tree.resolve("bin/jvm.args"));
         Files.createDirectories(distribution.resolve("lib"));
         Files.writeString(distribution.resolve("lib/meridian.jar"), "");
         // Newer than every source, even with coarse file timestamps.
@@ -261,10 +264,7 @@ final class LauncherTest {
         stubTrainingRun("echo $$ >" + pid + ".new; mv " + pid + ".new " + pid + "; exec sleep " + SECONDS_MAX + "\n");
         Process launcher = command("demo").start();
         try {
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
-            while (!Files.exists(pid) && System.nanoTime() - deadline < 0) {
-                Thread.onSpinWait();
-            }
+            Await.until("the training run has started", () -> Files.exists(pid));
             ProcessHandle java = ProcessHandle.of(
                             Long.parseLong(Files.readString(pid).strip()))
                     .orElseThrow();

@@ -15,6 +15,8 @@ import io.meridian.server.demo.DemoFolder;
 import io.meridian.server.demo.DemoSettings;
 import io.meridian.server.demo.WideArea;
 import io.meridian.server.node.ExitCode;
+import io.meridian.testkit.Configs;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -248,7 +250,8 @@ final class MeridianTest {
                 Outcome.done("us-2 votes"),
                 Outcome.done("us-2 votes"),
                 Outcome.refused("too few")));
-        OperationRegistry operations = new OperationRegistry(new Operators(Optional.empty(), List.of()));
+        OperationRegistry operations =
+                new OperationRegistry(new Operators(Optional.empty(), List.of()), NodeClock.ofSystem());
         operations.add("replace-node", Operation.Role.OPERATE, _ -> outcomes.remove());
         String[] line = {"admin", "replace-node", "us-2", "--config", file.toString(), "--admin", ""};
         try (AdminServer node = AdminServer.start(new HostPort("127.0.0.1", 0), new Health(), () -> "", operations)) {
@@ -272,7 +275,8 @@ final class MeridianTest {
         Deque<Outcome.State> states = new ArrayDeque<>(
                 List.of(Outcome.State.UNDER_WAY, Outcome.State.FAILED, Outcome.State.INCOMPLETE, Outcome.State.DONE));
         List<String> runs = new CopyOnWriteArrayList<>();
-        OperationRegistry operations = new OperationRegistry(new Operators(Optional.empty(), List.of()));
+        OperationRegistry operations =
+                new OperationRegistry(new Operators(Optional.empty(), List.of()), NodeClock.ofSystem());
         operations.add("verify", Operation.Role.OPERATE, request -> {
             runs.add(request.required("run"));
             return new Outcome(states.remove(), "so far");
@@ -295,8 +299,9 @@ final class MeridianTest {
     void operationNeedsAConfigurationOnlyForThePeerSecret() throws Exception {
 
         for (String secret : List.of("", "5ec4e7")) {
-            OperationRegistry operations = new OperationRegistry(new Operators(
-                    secret.isEmpty() ? Optional.empty() : Optional.of(AccessToken.of(secret)), List.of()));
+            OperationRegistry operations = new OperationRegistry(
+                    new Operators(secret.isEmpty() ? Optional.empty() : Optional.of(AccessToken.of(secret)), List.of()),
+                    NodeClock.ofSystem());
             operations.add("hand-over", Operation.Role.OPERATE, _ -> Outcome.done("another node leads"));
             try (AdminServer node =
                     AdminServer.start(new HostPort("127.0.0.1", 0), new Health(), () -> "", operations)) {

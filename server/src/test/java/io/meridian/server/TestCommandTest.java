@@ -3,8 +3,8 @@ package io.meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Program.Result;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.Program.Result;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +41,7 @@ final class TestCommandTest {
             executable(tree.resolve(script), Files.readString(Path.of("..", script)));
         }
         executable(tree.resolve("build/fetch"), "#!/bin/sh\n");
+        executable(tree.resolve("build/manual"), "#!/bin/sh\n");
         executable(tree.resolve("build/console"), "#!/bin/sh\necho \"console $*\"\n");
         Files.createFile(tree.resolve("pom.xml"));
         Path distribution = Files.createDirectories(tree.resolve("server/target/meridian"));
@@ -53,38 +54,147 @@ final class TestCommandTest {
         for (String program : List.of("apt-get", "systemctl", "npm", "shellcheck")) {
             executable(folder.resolve("programs/" + program), "#!/bin/sh\n");
         }
-        executable(folder.resolve("programs/mvn"), "#!/bin/sh\necho \"mvn $*\"\n");
+        passingMaven("");
         environment.put("PATH", folder.resolve("programs") + File.pathSeparator + System.getenv("PATH"));
         environment.put("JAVA_HOME", folder.resolve("jdk").toString());
         environment.put("MERIDIAN_HOME", "");
+    }
+
+    /** Installs a stub that reports success, prints its arguments, and then runs this script. */
+    private void passingMaven(String script) throws IOException {
+        executable(
+                folder.resolve("programs/mvn"),
+                "#!/bin/sh\necho '[INFO] BUILD SUCCESS'; echo \"mvn $*\"\n" + script + "\n");
     }
 
     @Test
     void firstArgumentSelectsTheSuite() throws IOException {
         Program launcher = new Program(tree.resolve("bin/meridian"));
 
-        assertThat(launcher.run(environment, "", "test").output()).contains(" -ntp verify\nmeridian: finished after");
-        assertThat(launcher.run(environment, "", "test", "full", "-o").output())
-                .contains(" -ntp verify -o\nmeridian: finished after");
-        assertThat(launcher.run(environment, "", "test", "-Dseed=7").output())
-                .contains(" -ntp verify -Dseed=7\nmeridian: finished after");
         assertThat(launcher.run(environment, "", "test").output())
-                .contains(" -pl !chaos-tests -Dsuite=short ", " -pl chaos-tests -Dsuite=short ");
+                .contains(" -Dsuite=short surefire:test\n", " -ntp -N verify\n", "console e2e short\n")
+                .contains(" -pl integration-tests,k8s -am -Dsuite=short ", " -pl chaos-tests -am -Dsuite=short ")
+                .containsPattern("unit-tests +\\d+ s  passed")
+                .containsPattern("lint-console +\\d+ s  passed");
+        assertThat(launcher.run(environment, "", "test", "full", "-o").output())
+                .contains(" surefire:test -o\n", " failsafe:verify -o\n");
+        assertThat(launcher.run(environment, "", "test", "-Dseed=7").output())
+                .contains(" surefire:test -Dseed=7\n", " failsafe:verify -Dseed=7\n");
         assertThat(launcher.run(environment, "", "test", "fast", "-o").output())
-                .endsWith(" -Dsuite=short -ntp test -o\n");
-        assertThat(tree.resolve("target/lint.log")).content().contains(" -ntp -N verify\n", " -P lint test-compile\n");
+                .contains(" surefire:test -o\n", " -ntp -N verify\n")
+                .doesNotContain("failsafe", "e2e");
         assertThat(launcher.run(environment, "", "test", "chaos", "-Dseed=7").output())
                 .contains(" -pl chaos-tests ", " -Dit.test=ChaosIT,DrillsIT,LivingClusterIT,UpgradeIT ")
                 .endsWith(" -Dseed=7\n");
-        assertThat(launcher.run(environment, "", "test").output())
-                .containsPattern("Java tests +\\d+ s")
-                .containsPattern("lint Java +\\d+ s");
+        assertThat(launcher.run(environment, "", "test", "all").output()).contains(" -Dsuite=short ", " -Dsuite=long ");
 
         Result wrong = launcher.run(environment, "", "test", "choas");
         assertThat(wrong.status()).isEqualTo(1);
         assertThat(wrong.output())
                 .startsWith("meridian: unknown test suite 'choas'")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void sourcesAreCompiledWithTheChecksOnlyWhenTheyChange() throws IOException {
+        Program launcher = new Program(tree.resolve("bin/meridian"));
+
+        assertThat(launcher.run(environment, "", "test").output())
+                .containsOnlyOnce(" package\n")
+                .doesNotContain("no-lint");
+        assertThat(launcher.run(environment, "", "test").output()).doesNotContain(" package\n");
+
+        executable(tree.resolve("k8s/src/test/java/NewTest.java"), "");
+        assertThat(launcher.run(environment, "", "test").output()).containsOnlyOnce(" package\n");
+
+        Files.delete(tree.resolve("k8s/src/test/java/NewTest.java"));
+        assertThat(launcher.run(environment, "", "test", "-P", "no-lint").output())
+                .as("options do not reach the compilation")
+                .containsOnlyOnce(" package\n");
+    }
+
+    @Test
+    void theConsoleIsLintedAgainOnlyAfterAChangeOrAFailure() throws IOException {
+        Program launcher = new Program(tree.resolve("bin/meridian"));
+        assertThat(launcher.run(environment, "", "test", "fast").output()).contains("console lint\n");
+        assertThat(launcher.run(environment, "", "test", "fast").output()).doesNotContain("console lint\n");
+
+        executable(tree.resolve("control-plane/console/e2e/new.spec.ts"), "");
+        executable(tree.resolve("build/console"), "#!/bin/sh\n[ $1 != lint ]\n");
+        assertThat(launcher.run(environment, "", "test", "fast").output()).endsWith("failed: lint-console\n");
+        assertThat(launcher.run(environment, "", "test", "fast").output()).endsWith("failed: lint-console\n");
+    }
+
+    @Test
+    void aSkippedLintRunsOnceItsToolsArePresent() throws IOException {
+        executable(tree.resolve("build/console"), Files.readString(Path.of("../build/console")));
+        executable(tree.resolve("control-plane/console/node_modules/.package-lock.json"), "");
+        executable(folder.resolve("programs/npm"), "#!/bin/sh\necho \"npm $* in ${PWD##*/}\"\n");
+        executable(folder.resolve("programs/node"), "#!/bin/sh\necho v18.0.0\n");
+        Program launcher = new Program(tree.resolve("bin/meridian"));
+        Result skipped = launcher.run(environment, "", "test", "fast");
+        assertThat(skipped.status()).as(skipped.output()).isZero();
+        assertThat(skipped.output()).contains("skipping its lint", "skipping the lint of the JavaScript files");
+
+        executable(folder.resolve("programs/node"), "#!/bin/sh\necho v24.0.0\n");
+        Files.createDirectories(tree.resolve("integration-tests/src/test/js/node_modules/eslint"));
+
+        assertThat(launcher.run(environment, "", "test", "fast").output())
+                .contains("npm run --silent lint in console\n", "npm run --silent lint in js\n");
+    }
+
+    @Test
+    void deletedClassesAreCompiledAgain() throws IOException {
+        Program launcher = new Program(tree.resolve("bin/meridian"));
+        Path compiled = tree.resolve("integration-tests/target/test-classes/SomeIT.class");
+        passingMaven("case \"$*\" in *--fail-at-end*) mkdir -p %s; touch %s ;; esac"
+                .formatted(compiled.getParent(), compiled));
+        launcher.run(environment, "", "test", "fast");
+        assertThat(launcher.run(environment, "", "test", "fast").output()).doesNotContain(" package\n");
+
+        Files.delete(compiled);
+
+        assertThat(launcher.run(environment, "", "test", "fast").output()).containsOnlyOnce(" package\n");
+        assertThat(compiled).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theExitStatusDecidesIfAnOptionHidesTheResult(int status) throws IOException {
+        executable(
+                folder.resolve("programs/mvn"),
+                "#!/bin/sh\ncase \"$*\" in *surefire:test*) exit " + status + " ;; esac\n");
+
+        Result result = new Program(tree.resolve("bin/meridian")).run(environment, "", "test", "fast", "-q");
+
+        assertThat(result.status()).as(result.output()).isEqualTo(status);
+    }
+
+    /** Maven can be configured to print nothing, or to start each line with the time. */
+    @ParameterizedTest
+    @CsvSource({"'', 1", "12:00:00 [INFO] BUILD FAILURE, 1", "12:00:00 [INFO] BUILD SUCCESS, 0"})
+    void testsPassOnlyIfMavenReportsSuccess(String output, int status) throws IOException {
+        executable(folder.resolve("programs/mvn"), "#!/bin/sh\necho '" + output + "'\n");
+
+        Result result = new Program(tree.resolve("bin/meridian")).run(environment, "", "test", "fast");
+
+        assertThat(result.status()).as(result.output()).isEqualTo(status);
+    }
+
+    @Test
+    void classesOfAnotherBuildAreCompiledAgainWithTheChecks() throws IOException {
+        Program launcher = new Program(tree.resolve("bin/meridian"));
+        Path checked = tree.resolve("proto/target/classes/Checked.class");
+        Path unchecked = tree.resolve("server/target/classes/Unchecked.class");
+        passingMaven("mkdir -p proto/target/classes; [ -e %1$s ] || touch %1$s".formatted(checked));
+        launcher.run(environment, "", "test", "fast");
+        FileTime compiled = Files.getLastModifiedTime(checked);
+
+        executable(unchecked, "");
+
+        assertThat(launcher.run(environment, "", "test", "fast").output()).containsOnlyOnce(" package\n");
+        assertThat(unchecked).doesNotExist();
+        assertThat(Files.getLastModifiedTime(checked)).isEqualTo(compiled);
     }
 
     @Test
@@ -96,7 +206,7 @@ final class TestCommandTest {
         assertThat(result.status()).as(result.output()).isZero();
         assertThat(partsRun(result)).containsExactly("kafka", "store");
         assertThat(result.output())
-                .containsOnlyOnce(" test-compile -o\n")
+                .containsOnlyOnce(" package -o\n")
                 .contains(" -Dsuite=long ", " failsafe:verify -o\n")
                 .containsPattern("store +passed in 0 min \\d\\d s\n +61 s  a.SlowIT\n");
         Result wrong = testLong("stor");
@@ -146,6 +256,20 @@ final class TestCommandTest {
                         .hasSize(1));
     }
 
+    @Test
+    void everyTestThatDependsOnTheSuiteIsTaggedScaled() throws IOException {
+        Pattern use = Pattern.compile("\\bSuite\\.(scaled|seeds|firstSeed)\\(");
+        List<Path> untagged = new ArrayList<>();
+        for (Path file : SourceFiles.endingWith(".java")) {
+            String source = file.toString().matches(".*(Test|IT)\\.java") ? Files.readString(file) : "";
+            if (use.matcher(source).find() && !source.contains("@Tag(\"scaled\")")) {
+                untagged.add(file);
+            }
+        }
+
+        assertThat(untagged).isEmpty();
+    }
+
     /** In Maven's patterns, two stars and a slash match any number of folders, including none. */
     private static boolean matches(List<String> patterns, String prefix, String name) {
         return patterns.stream()
@@ -157,17 +281,9 @@ final class TestCommandTest {
     private static List<String> longTestClasses() throws IOException {
         Pattern tag = Pattern.compile("@Tag\\(\"(long|scaled)\"\\)");
         List<String> names = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            for (Path sources : modules.map(module -> module.resolve("src/test/java"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                try (Stream<Path> files = Files.walk(sources)) {
-                    for (Path file : files.filter(Files::isRegularFile).toList()) {
-                        if (tag.matcher(Files.readString(file)).find()) {
-                            names.add(sources.relativize(file).toString().replace(".java", ""));
-                        }
-                    }
-                }
+        for (Path file : SourceFiles.endingWith(".java")) {
+            if (tag.matcher(Files.readString(file)).find()) {
+                names.add(file.toString().replaceFirst(".*/src/test/java/(.*)\\.java", "$1"));
             }
         }
         return names;
@@ -179,7 +295,7 @@ final class TestCommandTest {
                 #!/bin/sh
                 echo "mvn $*"
                 echo '[INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 61.25 s -- in a.SlowIT'
-                case "$*" in *'-Dlong.part=%s '*) echo '[INFO] BUILD FAILURE' ;; *) echo '[INFO] BUILD SUCCESS' ;; esac
+                case "$*" in *'-Dtest.run=long-%s '*) echo '[INFO] BUILD FAILURE' ;; *) echo '[INFO] BUILD SUCCESS' ;; esac
                 """.formatted(part));
     }
 
@@ -209,7 +325,8 @@ final class TestCommandTest {
 
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.output())
-                .endsWith("shellcheck bin/meridian build/dev build/console\nmeridian: ShellCheck found problems\n");
+                .endsWith(
+                        "shellcheck bin/meridian build/dev build/console build/manual\nmeridian: ShellCheck found problems\n");
     }
 
     @ParameterizedTest
@@ -226,22 +343,28 @@ final class TestCommandTest {
 
     @Test
     void javaScriptFindingFailsTheTests() throws IOException {
-        Files.createDirectories(tree.resolve("server/src/test/js/node_modules/eslint"));
+        Files.createDirectories(tree.resolve("integration-tests/src/test/js/node_modules/eslint"));
         executable(folder.resolve("programs/npm"), "#!/bin/sh\necho \"npm $*\"; exit 1\n");
 
         Result result = new Program(tree.resolve("bin/meridian")).run(environment, "", "test", "fast");
 
         assertThat(result.status()).isEqualTo(1);
-        assertThat(result.output()).contains("[ERROR] npm run --silent lint\n");
+        assertThat(result.output()).contains("npm run --silent lint\n").endsWith("failed: lint-javascript\n");
     }
 
-    /** The format check, Error Prone and the tests are separate Maven runs, two of them in the background. */
+    /** The format check, Error Prone and the tests are separate Maven runs, in three lanes. */
     @ParameterizedTest
-    @ValueSource(strings = {"-N verify", "-P lint", "-pl !chaos-tests", "-pl chaos-tests"})
+    @ValueSource(
+            strings = {
+                "-N verify",
+                "--fail-at-end test-compile",
+                " package",
+                "surefire:test",
+                "-pl integration-tests",
+                "-pl chaos-tests"
+            })
     void failureOfAnyMavenRunFailsTheTests(String arguments) throws IOException {
-        executable(
-                folder.resolve("programs/mvn"),
-                "#!/bin/sh\ncase \"$*\" in *'" + arguments + "'*) echo '[ERROR] broken'; exit 1 ;; esac\n");
+        passingMaven("case \"$*\" in *'" + arguments + "'*) echo '[ERROR] broken'; exit 1 ;; esac");
 
         Result result = new Program(tree.resolve("bin/meridian")).run(environment, "", "test");
 
@@ -249,18 +372,36 @@ final class TestCommandTest {
         assertThat(result.output()).contains("[ERROR] broken\n");
     }
 
-    @Test
-    void missingReferenceRedisFailsOnlyInCi() throws IOException {
-        executable(tree.resolve("build/fetch"), "#!/bin/sh\nexit 1\n");
+    @ParameterizedTest
+    @CsvSource({
+        "redis, the tests that compare with Redis",
+        "newer-redis, the comparison with Redis 8.8",
+        "rclone, the tests of backups to S3"
+    })
+    void missingToolFailsOnlyInCi(String tool, String tests) throws IOException {
+        executable(tree.resolve("build/fetch"), "#!/bin/sh\n[ $1 != " + tool + " ]\n");
         Program launcher = new Program(tree.resolve("bin/meridian"));
 
         environment.put("CI", "");
         assertThat(launcher.run(environment, "", "test").output())
-                .contains("meridian: skipping the tests that compare with Redis\n")
-                .contains(" -ntp verify\nmeridian: finished after");
+                .contains("meridian: skipping " + tests + "\n")
+                .contains("\nmeridian: finished after");
         environment.put("CI", "true");
         assertThat(launcher.run(environment, "", "test").output())
-                .endsWith("meridian: skipping the tests that compare with Redis\n");
+                .contains("meridian: skipping " + tests + "\n")
+                .doesNotContain("finished after");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"69, '', 0", "69, true, 1", "1, '', 1"})
+    void aBrokenManualFailsTheTestsAndAMissingGeneratorOnlyInCi(int manual, String ci, int status) throws IOException {
+        executable(tree.resolve("build/manual"), "#!/bin/sh\nexit " + manual + "\n");
+        environment.put("CI", ci);
+
+        assertThat(new Program(tree.resolve("bin/meridian"))
+                        .run(environment, "", "test")
+                        .status())
+                .isEqualTo(status);
     }
 
     @Test

@@ -1,29 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server;
 
+import static io.meridian.testkit.SourceTree.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the rules of docs/STYLE.md that can be checked from the files alone. */
+/** Enforces the rules of docs/internals/style.md that can be checked from the files alone. */
 final class TidyTest {
     private static final int LINES_MAX = 900;
     private static final int JAVA_FILES_MIN = 300;
-    private static final Set<String> SKIPPED_FOLDERS =
-            Set.of("target", "node_modules", ".git", ".idea", ".vscode", "data");
     private static final String LICENCE = "// SPDX-License-Identifier: Apache-2.0";
     private static final int COMMENT_MAX = 120;
     private static final Pattern COMMENT = Pattern.compile("//|/?\\*");
@@ -32,53 +27,20 @@ final class TidyTest {
     private static final Pattern MEMBER = Pattern.compile("`([A-Z]\\w+)\\.([a-z]\\w+)");
     private static final Pattern ADR = Pattern.compile("([0-9]{4})-[a-z0-9-]+\\.md");
 
-    private static final Path ROOT = root();
-    private static final List<Path> FILES = new ArrayList<>();
-
-    private static Path root() {
-        Path path = Path.of("").toAbsolutePath();
-        while (!Files.exists(path.resolve("bin/meridian"))) {
-            path = java.util.Objects.requireNonNull(path.getParent(), "not in a source tree");
-        }
-        return path;
-    }
-
-    @BeforeAll
-    static void list() throws IOException {
-        Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                return SKIPPED_FOLDERS.contains(String.valueOf(folder.getFileName())) && !folder.equals(ROOT)
-                        ? FileVisitResult.SKIP_SUBTREE
-                        : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                FILES.add(file);
-                return FileVisitResult.CONTINUE;
-            }
-        });
-    }
-
-    private static List<Path> filesEndingWith(String suffix) {
-        return FILES.stream().filter(file -> file.toString().endsWith(suffix)).toList();
-    }
-
     private static List<String> lines(Path file) throws IOException {
         return Files.readString(file).lines().toList();
     }
 
     @Test
     void sourcesAreFound() {
-        assertThat(filesEndingWith(".java")).hasSizeGreaterThan(JAVA_FILES_MIN);
-        assertThat(filesEndingWith(".md")).hasSizeGreaterThan(5);
+        assertThat(SourceFiles.endingWith(".java")).hasSizeGreaterThan(JAVA_FILES_MIN);
+        assertThat(SourceFiles.endingWith(".md")).hasSizeGreaterThan(5);
     }
 
     @Test
     void sourcesHaveALicenceHeaderAndStayWithinTheLengthLimits() throws IOException {
         List<String> violations = new ArrayList<>();
-        for (Path file : filesEndingWith(".java")) {
+        for (Path file : SourceFiles.endingWith(".java")) {
             List<String> lines = lines(file);
             if (lines.isEmpty() || !lines.getFirst().equals(LICENCE)) {
                 violations.add(file + " does not begin with " + LICENCE);
@@ -97,7 +59,7 @@ final class TidyTest {
     @Test
     void sourcesHaveNoTabsOrMarkersOfUnfinishedWork() throws IOException {
         List<String> violations = new ArrayList<>();
-        for (Path file : filesEndingWith(".java")) {
+        for (Path file : SourceFiles.endingWith(".java")) {
             if (file.endsWith("TidyTest.java")) {
                 continue; // this file has to spell out the markers
             }
@@ -115,7 +77,7 @@ final class TidyTest {
     @Test
     void everyPackageHasANullMarkedPackageInfo() throws IOException {
         Set<Path> folders = new TreeSet<>();
-        for (Path file : filesEndingWith(".java")) {
+        for (Path file : SourceFiles.endingWith(".java")) {
             String name = file.toString();
             if (!name.contains("/src/main/java/") || name.contains("/bench/src/main/java/io/meridian/resp/")) {
                 continue; // tests and benchmarks may add classes to a package that is documented elsewhere
@@ -135,7 +97,7 @@ final class TidyTest {
     @Test
     void aPageHasOneTitle() throws IOException {
         List<String> violations = new ArrayList<>();
-        for (Path file : filesEndingWith(".md")) {
+        for (Path file : SourceFiles.endingWith(".md")) {
             boolean isCode = false;
             int titles = 0;
             for (String line : lines(file)) {
@@ -153,11 +115,11 @@ final class TidyTest {
     @Test
     void membersNamedInTheDocsExist() throws IOException {
         List<String> violations = new ArrayList<>();
-        for (Path page : filesEndingWith(".md")) {
+        for (Path page : SourceFiles.endingWith(".md")) {
             Matcher member = MEMBER.matcher(Files.readString(page));
             while (member.find()) {
                 Pattern name = Pattern.compile("\\b" + member.group(2) + "\\b");
-                List<Path> sources = filesEndingWith("/" + member.group(1) + ".java");
+                List<Path> sources = SourceFiles.endingWith("/" + member.group(1) + ".java");
                 boolean exists = sources.isEmpty();
                 for (Path source : sources) {
                     exists |= name.matcher(Files.readString(source)).find();
@@ -173,8 +135,8 @@ final class TidyTest {
     @Test
     void adrsAreNumberedWithoutGaps() {
         List<String> numbers = new ArrayList<>();
-        for (Path file : FILES) {
-            if (file.startsWith(ROOT.resolve("docs/adr"))) {
+        for (Path file : SourceFiles.endingWith("")) {
+            if (file.startsWith(ROOT.resolve("docs/adr")) && !file.endsWith("README.md")) {
                 Matcher name = ADR.matcher(String.valueOf(file.getFileName()));
                 assertThat(name.matches()).as("%s is named NNNN-title.md", file).isTrue();
                 numbers.add(name.group(1));

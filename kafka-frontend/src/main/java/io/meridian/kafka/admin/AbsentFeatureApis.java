@@ -27,19 +27,21 @@ public final class AbsentFeatureApis {
             refused(ApiKeys.CREATE_ACLS, 1, 3, Errors.SECURITY_DISABLED, NO_ACLS),
             refused(ApiKeys.DELETE_ACLS, 1, 3, Errors.SECURITY_DISABLED, NO_ACLS),
             KafkaApi.of(
-                    ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                    0,
-                    0,
-                    ApiMessage.class,
-                    (_, _) -> new ListPartitionReassignmentsResponseData().setErrorMessage(null)),
+                            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                            0,
+                            0,
+                            ApiMessage.class,
+                            (_, _) -> new ListPartitionReassignmentsResponseData().setErrorMessage(null))
+                    .withNote("Always empty."),
             forbidden(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1, NO_PLACEMENT),
             forbidden(ApiKeys.ELECT_LEADERS, 0, 2, NO_PLACEMENT),
             KafkaApi.of(
-                    ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-                    0,
-                    1,
-                    ApiMessage.class,
-                    (_, _) -> new DescribeClientQuotasResponseData().setEntries(List.of())),
+                            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+                            0,
+                            1,
+                            ApiMessage.class,
+                            (_, _) -> new DescribeClientQuotasResponseData().setEntries(List.of()))
+                    .withNote("Always empty."),
             forbidden(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, NO_PLACEMENT),
             forbidden(ApiKeys.DESCRIBE_QUORUM, 0, 2, OPERATOR_ONLY),
             forbidden(ApiKeys.ADD_RAFT_VOTER, 0, 1, OPERATOR_ONLY),
@@ -62,8 +64,9 @@ public final class AbsentFeatureApis {
     }
 
     private static KafkaApi refused(ApiKeys key, int minVersion, int maxVersion, Errors error, String reason) {
-        return new KafkaApi(key, minVersion, maxVersion, _ -> {
+        KafkaApi.Handler refuse = _ -> {
             throw error.exception(reason);
-        });
+        };
+        return new KafkaApi(key, minVersion, maxVersion, refuse, "Refused with `" + error + "`: " + reason + ".");
     }
 }

@@ -31,24 +31,31 @@ public final class AdminApis {
         TopicRequests topics = new TopicRequests(node);
         ConfigRequests configs = new ConfigRequests(node);
         return List.of(
-                KafkaApi.of(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequestData.class, topics::createTopics),
+                KafkaApi.of(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequestData.class, topics::createTopics)
+                        .withNote(
+                                "Replication factors and assignments have no effect. The names of Kafka's internal topics"
+                                        + " are reserved, and names that differ only in `.` and `_` do not collide."),
                 KafkaApi.of(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequestData.class, topics::deleteTopics),
                 KafkaApi.of(
                         ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequestData.class, topics::createPartitions),
                 KafkaApi.of(ApiKeys.DELETE_RECORDS, 0, 2, DeleteRecordsRequestData.class, topics::deleteRecords),
                 KafkaApi.of(
-                        ApiKeys.DESCRIBE_LOG_DIRS,
-                        1,
-                        4,
-                        DescribeLogDirsRequestData.class,
-                        (call, request) -> topics.describeLogDirs(call, request, replicas.apply(call))),
-                KafkaApi.of(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequestData.class, configs::describe),
+                                ApiKeys.DESCRIBE_LOG_DIRS,
+                                1,
+                                4,
+                                DescribeLogDirsRequestData.class,
+                                (call, request) -> topics.describeLogDirs(call, request, replicas.apply(call)))
+                        .withNote("Reports one directory, whose size is the database's disk quota."),
+                KafkaApi.of(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequestData.class, configs::describe)
+                        .withNote(
+                                "Covers topics and brokers, without documentation. The configs of brokers are read-only."),
                 KafkaApi.of(
-                        ApiKeys.LIST_CONFIG_RESOURCES,
-                        0,
-                        1,
-                        ListConfigResourcesRequestData.class,
-                        (call, request) -> configs.list(call, request, brokerIds.apply(call))),
+                                ApiKeys.LIST_CONFIG_RESOURCES,
+                                0,
+                                1,
+                                ListConfigResourcesRequestData.class,
+                                (call, request) -> configs.list(call, request, brokerIds.apply(call)))
+                        .withNote("Groups, loggers and client metrics have no configs."),
                 KafkaApi.of(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequestData.class, configs::alter),
                 KafkaApi.of(
                         ApiKeys.INCREMENTAL_ALTER_CONFIGS,

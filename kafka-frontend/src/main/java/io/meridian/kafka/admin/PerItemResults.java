@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the items of one request, such as its topics, each of which succeeds or fails on its own. */
 final class PerItemResults {
-    /** Kafka's controller has the same limit. */
+    /**
+     * Limit (topics): Topics, partitions or resources in one administrative request | {MAX} | {@code POLICY_VIOLATION}
+     *
+     * <p>Kafka's controller has the same limit.
+     */
     private static final int MAX = 10_000;
 
     /** How many writes are in flight together, so that they share round trips and log entries. */

@@ -34,16 +34,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Kafka's topic configs: their defaults and valid values, and what those with an effect mean for the engine. */
 public final class TopicConfigDefinitions {
-    /** Only the lists of throttled replicas, which have no effect, can be longer in Kafka. */
+    /**
+     * Limit (topics): Configs of a topic | Those that Kafka has; {VALUE_LENGTH_MAX} characters each |
+     * {@code INVALID_CONFIG}
+     *
+     * <p>Only the lists of throttled replicas, which have no effect, can be longer in Kafka.
+     */
     private static final int VALUE_LENGTH_MAX = 256;
 
     private static final TopicConfig DEFAULT = TopicConfig.DEFAULT;
     private static final long NO_LIMIT = Long.MAX_VALUE;
     private static final ConfigDef DEFINITIONS = new ConfigDef();
     private static final Map<String, String> BROKER_NAMES = new HashMap<>();
+    private static final Map<String, String> NOTES = new HashMap<>();
+    private static final Set<String> EFFECTIVE;
 
     static {
         defineEffective();
+        EFFECTIVE = Set.copyOf(DEFINITIONS.names());
         defineIgnored();
     }
 
@@ -51,19 +59,27 @@ public final class TopicConfigDefinitions {
     public static final List<Definition> ALL = new TreeMap<>(DEFINITIONS.configKeys())
             .values().stream()
                     .map(key -> new Definition(
-                            key.name, key.type, textOf(key, key.defaultValue), BROKER_NAMES.get(key.name)))
+                            key.name,
+                            key.type,
+                            textOf(key, key.defaultValue),
+                            BROKER_NAMES.get(key.name),
+                            EFFECTIVE.contains(key.name),
+                            NOTES.getOrDefault(key.name, "")))
                     .toList();
 
     /**
      * One config.
      *
      * @param brokerName of the broker's config that gives its default in Kafka, if there is one
+     * @param note how it differs from Kafka, as Markdown for docs/reference/kafka.md; may be empty
      */
     public record Definition(
             String name,
             ConfigDef.Type type,
             String defaultValue,
-            @Nullable String brokerName) {}
+            @Nullable String brokerName,
+            boolean hasEffect,
+            String note) {}
 
     /** One change of a config. Its value is null only for a deletion. */
     public record Change(
@@ -75,10 +91,18 @@ public final class TopicConfigDefinitions {
         TopicConfig.Timestamps timestamps = DEFAULT.timestamps();
         define("cleanup.policy", LIST, "delete", ValidList.in("compact", "delete"), "log.cleanup.policy");
         define("retention.ms", LONG, DEFAULT.retentionMillis(), atLeast(-1), "log.retention.ms");
+        note(
+                "retention.ms",
+                "`kafka.default-retention` replaces the default. A segment is deleted about a second "
+                        + "after it is due. Records with old timestamps stay for 5 minutes, or for this time if it "
+                        + "is shorter.");
         define("retention.bytes", LONG, DEFAULT.retentionBytes(), null, "log.retention.bytes");
         define("segment.bytes", INT, DEFAULT.segmentBytes(), atLeast(1 << 20), "log.segment.bytes");
+        note("segment.bytes", "The default is smaller. A database with very many segments rolls none below 16 MiB.");
         define("segment.ms", LONG, DEFAULT.segmentMillis(), atLeast(1), "log.roll.ms");
+        note("segment.ms", "Counts from a segment's first append.");
         define("max.message.bytes", INT, DEFAULT.batchBytesMax(), atLeast(0), "message.max.bytes");
+        note("max.message.bytes", "`kafka.default-max-message-bytes` replaces the default.");
         define(
                 "message.timestamp.type",
                 STRING,
@@ -98,9 +122,18 @@ public final class TopicConfigDefinitions {
                 atLeast(0),
                 "log.message.timestamp.after.max.ms");
         define("delete.retention.ms", LONG, 86_400_000L, atLeast(0), "log.cleaner.delete.retention.ms");
+        note(
+                "delete.retention.ms",
+                "Counts from the first pass over a tombstone, which may be kept about 12 % longer. After "
+                        + "a jump of the clock, none is removed for an hour.");
         define("min.compaction.lag.ms", LONG, 0L, atLeast(0), "log.cleaner.min.compaction.lag.ms");
+        note(
+                "min.compaction.lag.ms",
+                "Counts from a segment's newest timestamp, but at the latest from its last append.");
         define("max.compaction.lag.ms", LONG, NO_LIMIT, atLeast(1), "log.cleaner.max.compaction.lag.ms");
+        note("max.compaction.lag.ms", "Counts from a segment's first append, and also seals an idle active segment.");
         define("min.cleanable.dirty.ratio", DOUBLE, 0.5, between(0, 1), "log.cleaner.min.cleanable.ratio");
+        note("min.cleanable.dirty.ratio", "Is rounded to whole percent.");
     }
 
     /** Kafka Streams, Connect and provisioning tools set these, and expect to read them back. */
@@ -111,6 +144,7 @@ public final class TopicConfigDefinitions {
                 "producer",
                 ValidString.in("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
                 "compression.type");
+        note("compression.type", "Batches stay as their producer compressed them.");
         define("compression.gzip.level", INT, -1, CompressionType.GZIP.levelValidator(), "compression.gzip.level");
         define("compression.lz4.level", INT, 9, between(1, 17), "compression.lz4.level");
         define("compression.zstd.level", INT, 3, between(-131_072, 22), "compression.zstd.level");
@@ -136,6 +170,7 @@ public final class TopicConfigDefinitions {
         define("remote.log.copy.disable", BOOLEAN, false, null, null);
         define("remote.log.delete.on.disable", BOOLEAN, false, null, null);
         define("remote.storage.enable", BOOLEAN, false, TopicConfigDefinitions::checkNotTiered, null);
+        note("remote.storage.enable", "`true` is refused.");
         define("segment.index.bytes", INT, 10 << 20, atLeast(4), "log.index.size.max.bytes");
         define("segment.jitter.ms", LONG, 0L, atLeast(0), "log.roll.jitter.ms");
         define("unclean.leader.election.enable", BOOLEAN, false, null, "unclean.leader.election.enable");
@@ -151,6 +186,10 @@ public final class TopicConfigDefinitions {
         if (brokerName != null) {
             BROKER_NAMES.put(name, brokerName);
         }
+    }
+
+    private static void note(String name, String text) {
+        NOTES.put(name, text);
     }
 
     private static void checkReplicas(String name, Object value) {

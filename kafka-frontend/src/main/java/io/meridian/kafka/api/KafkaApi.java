@@ -10,8 +10,18 @@ import org.apache.kafka.common.protocol.ApiMessage;
  *
  * <p>A connection's handlers run one at a time, in order, on a virtual thread, and may block. If one throws, the client
  * gets the request's own error response, with the code from {@link KafkaErrors}.
+ *
+ * @param note how it differs from Kafka, as Markdown for docs/reference/kafka.md; may be empty
  */
-public record KafkaApi(ApiKeys key, int minVersion, int maxVersion, Handler handler) {
+public record KafkaApi(ApiKeys key, int minVersion, int maxVersion, Handler handler, String note) {
+    public KafkaApi(ApiKeys key, int minVersion, int maxVersion, Handler handler) {
+        this(key, minVersion, maxVersion, handler, "");
+    }
+
+    public KafkaApi withNote(String text) {
+        return new KafkaApi(key, minVersion, maxVersion, handler, text);
+    }
+
     /** Starts a request. The next one may start before the response is complete; responses are sent in order. */
     @FunctionalInterface
     public interface Handler {

@@ -7,7 +7,12 @@ import java.util.regex.Pattern;
 
 /** Limits the size of the regular expressions that clients send. */
 public final class RegexLimit {
-    /** Of a regular expression with its counted repetitions written out, which is how RE2/J compiles it. */
+    /**
+     * Limit (groups): Regular expression | {REGEX_SIZE_MAX} characters with its counted repetitions written out |
+     * {@code INVALID_REGULAR_EXPRESSION}
+     *
+     * <p>That is how RE2/J compiles it.
+     */
     private static final int REGEX_SIZE_MAX = 10_000;
 
     /** A counted repetition, with the end of the group or quotation that it repeats, if it follows one. */

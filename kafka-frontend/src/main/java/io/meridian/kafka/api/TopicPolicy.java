@@ -11,6 +11,11 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 /**
  * The operator's settings for one database's topics.
  *
+ * <p>Limit (topics): Partitions of a database | {kafka.partitions-max} | {@code POLICY_VIOLATION}
+ *
+ * <p>Limit (topics): Produced batch, as sent | The topic's {@code max.message.bytes}, by default
+ * {kafka.default-max-message-bytes} or about 1 MiB | {@code MESSAGE_TOO_LARGE}
+ *
  * @param createsTopics whether a client that asks for an unknown topic creates it
  * @param defaultPartitions of a topic whose creator names no number
  */
@@ -23,6 +28,10 @@ public record TopicPolicy(
     public static final TopicPolicy DEFAULT = new TopicPolicy(TopicLimits.DEFAULT, true, 1);
 
     private static final int KAFKA_TRANSACTION_MILLIS_MAX = 15 * 60_000;
+    /**
+     * Limit (topics): Partitions in one Produce, Fetch, ListOffsets or OffsetForLeaderEpoch | {REQUEST_PARTITIONS_MAX},
+     * or {@code kafka.partitions-max} if that is higher | {@code INVALID_REQUEST}
+     */
     private static final int REQUEST_PARTITIONS_MAX = 10_000;
 
     /** With Kafka's defaults. */

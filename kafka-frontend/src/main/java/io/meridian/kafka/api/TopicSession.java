@@ -5,6 +5,7 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.router.common.Access;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,9 @@ import org.apache.kafka.common.requests.ApiError;
 public interface TopicSession {
     /** The caller's current access. */
     Access access();
+
+    /** The node's clock. */
+    NodeClock clock();
 
     TopicRights rights();
 

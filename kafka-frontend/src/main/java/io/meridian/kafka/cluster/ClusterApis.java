@@ -32,7 +32,10 @@ public final class ClusterApis {
     public static List<KafkaApi> of(KafkaNode node) {
         ClusterApis apis = new ClusterApis(node);
         return List.of(
-                KafkaApi.of(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, apis::metadata),
+                KafkaApi.of(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, apis::metadata)
+                        .withNote("Lists the live nodes of the client's region. The partitions' leaders only direct "
+                                + "connections: any node serves any partition. A region that is cut off from home answers "
+                                + "`LEADER_NOT_AVAILABLE` for topics that it does not have."),
                 KafkaApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, apis::describeCluster));
     }
 

@@ -30,7 +30,10 @@ import org.apache.kafka.common.requests.MetadataRequest;
 
 /** Builds the topics of one Metadata response, and creates the missing ones if that is wanted and allowed. */
 final class TopicMetadata {
-    /** The client asks again for the others. */
+    /**
+     * Limit (topics): Topics that one Metadata request creates | {CREATIONS_MAX} | {@code LEADER_NOT_AVAILABLE}; the
+     * client asks again
+     */
     private static final int CREATIONS_MAX = 64;
 
     /** The first version whose response may lack a topic's name. */

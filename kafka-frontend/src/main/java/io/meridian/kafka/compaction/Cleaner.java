@@ -23,9 +23,17 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Every swap leaves a valid log, so a run may end at any point. A tombstone goes only in a later pass than the
  * records that it deletes.
+ *
+ * <p>Limit (compaction): Staged bytes, per database | About one segment, which does not count for the disk quota | It
+ * is swapped in before the next is written
  */
 final class Cleaner {
-    /** The bounds of one log entry, which other clients' writes wait for. A larger batch has an entry of its own. */
+    /**
+     * Limit (compaction): Log entry | {ENTRY_BYTES} or one batch; {ENTRY_BATCHES} batches;
+     * {CompactionOperations.SOURCES_MAX} replaced segments | Another entry follows
+     *
+     * <p>Other clients' writes wait for the entry.
+     */
     private static final int ENTRY_BYTES = 256 << 10;
 
     private static final int ENTRY_BATCHES = 1_000;

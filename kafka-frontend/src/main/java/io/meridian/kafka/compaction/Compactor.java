@@ -31,19 +31,34 @@ import org.slf4j.event.Level;
 /**
  * Runs the compaction of the databases that this node leads, a few at a time and in turns. One per node, whether or not
  * it has a Kafka port. It has no thread while nothing is due. Thread-safe.
+ *
+ * <p>Limit (compaction): Work, per node | {kafka.compaction-bytes-per-second} | Runs sleep
  */
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-    /** Platform threads, because decompressing and hashing would occupy the carriers of the clients' requests. */
+    /**
+     * Limit (compaction): Runs | {THREADS} per node, one per database | Databases wait, and so do the partitions of one
+     *
+     * <p>Platform threads, because decompressing and hashing would occupy the carriers of the clients' requests.
+     */
     private static final int THREADS = 2;
 
     private static final long KEEP_ALIVE_SECONDS = 10;
 
-    /** The work of a phase of a run, after which it yields to waiting databases. */
+    /**
+     * Limit (compaction): Turn of a run while other databases wait | {TURN_BYTES} of work to map keys, and as much to
+     * clean, plus the segments in progress | The pass continues in a later run
+     */
     private static final long TURN_BYTES = 512L << 20;
 
+    /**
+     * Limit (compaction): Key map of a run | 1/{KEY_MAP_HEAP_DIVISOR} of the heap and {KEY_MAP_BYTES_MAX}, rounded down
+     * to a power of two of slots: at most about 96 MiB, for about 3.1 million keys; half as much again while it grows |
+     * The pass ends at the first key that does not fit
+     */
     private static final long KEY_MAP_HEAP_DIVISOR = 32;
+
     private static final long KEY_MAP_BYTES_MAX = 128L << 20;
 
     /** How long a run waits for its database's time budget before it gives up its key map. */
@@ -188,7 +203,7 @@ public final class Compactor implements AutoCloseable {
                     if (refused.reply().kind() != FailureKind.BUSY || attempt == BUSY_ATTEMPTS_MAX) {
                         throw refused;
                     }
-                    GroupCalls.pause(BUSY_PAUSE_MILLIS);
+                    GroupCalls.pause(BUSY_PAUSE_MILLIS, leadership.clock());
                 }
             }
         }

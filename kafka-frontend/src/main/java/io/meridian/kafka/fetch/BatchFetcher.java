@@ -26,6 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  * so only a linearizable read may say so.
  */
 public record BatchFetcher(TopicSession session, FetchMemory memory) {
+    /** Limit (topics): Fetch: wait | {WAIT_MILLIS_MAX}, without memory for records | It returns what there is */
     private static final long WAIT_MILLIS_MAX = 60_000;
 
     /** Errors that a lagging replica may report wrongly. */
@@ -59,8 +60,8 @@ public record BatchFetcher(TopicSession session, FetchMemory memory) {
         if (options.waitMillis() <= 0) {
             return find(positions);
         }
-        long deadlineNanos =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(options.waitMillis(), WAIT_MILLIS_MAX));
+        long deadlineNanos = session.clock().nanos()
+                + TimeUnit.MILLISECONDS.toNanos(Math.min(options.waitMillis(), WAIT_MILLIS_MAX));
         // A watch must start before the query, which finds the topics' numbers. A consumer usually repeats its last
         // topics, so watching those saves a second query.
         List<Long> watched = session.lastWatched();
@@ -68,7 +69,8 @@ public record BatchFetcher(TopicSession session, FetchMemory memory) {
         try {
             while (true) {
                 List<FetchedBatches> found = find(positions);
-                long leftMillis = Math.ceilDiv(deadlineNanos - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(1));
+                long leftMillis =
+                        Math.ceilDiv(deadlineNanos - session.clock().nanos(), TimeUnit.MILLISECONDS.toNanos(1));
                 if (leftMillis <= 0 || isEnough(positions, found, options)) {
                     return found;
                 }

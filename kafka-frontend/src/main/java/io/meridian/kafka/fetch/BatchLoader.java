@@ -24,7 +24,13 @@ import org.apache.kafka.common.protocol.Errors;
  * batches come from one segment.
  */
 final class BatchLoader {
-    /** The limit for one fetch, whatever its client allows. A larger response would only hold memory for longer. */
+    /**
+     * Limit (topics): Fetch: records | One segment per partition, {BYTES_MAX}, and 1/{MemoryReservation.GRANT_DIVISOR}
+     * of the budget for responses; a larger first batch is returned alone | The rest follows in the next Fetch. Without
+     * budget, the response is empty after {Exchange.MEMORY_WAIT_MILLIS}
+     *
+     * <p>A larger response would only hold memory for longer.
+     */
     static final int BYTES_MAX = 8 << 20;
 
     private final TopicSession session;

@@ -35,7 +35,9 @@ public final class FetchApi {
     private FetchApi() {}
 
     public static KafkaApi api() {
-        return KafkaApi.of(ApiKeys.FETCH, 4, VERSION_WITH_IDS, FetchRequestData.class, FetchApi::fetch);
+        return KafkaApi.of(ApiKeys.FETCH, 4, VERSION_WITH_IDS, FetchRequestData.class, FetchApi::fetch)
+                .withNote("There are no fetch sessions and no preferred replicas. The high watermark is what the "
+                        + "node's replica has applied, and `fetch.min.bytes` is compared with an estimate.");
     }
 
     private static FetchResponseData fetch(KafkaCall call, FetchRequestData request) {

@@ -2,9 +2,9 @@
 package io.meridian.kafka.fetch;
 
 import io.meridian.router.budget.SharedBudget;
+import io.meridian.time.NodeClock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** The bytes that one request holds of a node-wide budget. Thread-safe; reserving may block. */
@@ -14,6 +14,7 @@ public final class MemoryReservation implements FetchMemory, AutoCloseable {
     /** Consumers ask for 50 MiB by default, and one of them must not take the whole budget. */
     private static final int GRANT_DIVISOR = 8;
 
+    private final NodeClock clock;
     private final SharedBudget budget;
     private final int database;
     private final long waitMillis;
@@ -21,12 +22,14 @@ public final class MemoryReservation implements FetchMemory, AutoCloseable {
     private final AtomicLong held = new AtomicLong();
 
     /** @param waitMillis how long each attempt to reserve waits for room in the budget */
-    public MemoryReservation(SharedBudget budget, int database, long waitMillis) {
-        this(budget, database, waitMillis, () -> true);
+    public MemoryReservation(SharedBudget budget, int database, long waitMillis, NodeClock clock) {
+        this(budget, database, waitMillis, () -> true, clock);
     }
 
     /** @param mayWait ends a wait early by returning false */
-    public MemoryReservation(SharedBudget budget, int database, long waitMillis, BooleanSupplier mayWait) {
+    public MemoryReservation(
+            SharedBudget budget, int database, long waitMillis, BooleanSupplier mayWait, NodeClock clock) {
+        this.clock = clock;
         this.budget = budget;
         this.database = database;
         this.waitMillis = waitMillis;
@@ -57,12 +60,12 @@ public final class MemoryReservation implements FetchMemory, AutoCloseable {
     }
 
     private boolean awaitRoom() {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        long deadlineNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         while (!budget.hasRoom(database)) {
-            if (System.nanoTime() - deadlineNanos >= 0 || !mayWait.getAsBoolean()) {
+            if (clock.nanos() - deadlineNanos >= 0 || !mayWait.getAsBoolean()) {
                 return false;
             }
-            LockSupport.parkNanos(RETRY_NANOS);
+            clock.park(RETRY_NANOS);
         }
         return true;
     }

@@ -34,17 +34,21 @@ public final class OffsetApis {
 
     public static final List<KafkaApi> ALL = List.of(
             KafkaApi.of(
-                    ApiKeys.LIST_OFFSETS,
-                    1,
-                    VERSION_WITH_MAX_TIMESTAMP,
-                    ListOffsetsRequestData.class,
-                    OffsetApis::listOffsets),
+                            ApiKeys.LIST_OFFSETS,
+                            1,
+                            VERSION_WITH_MAX_TIMESTAMP,
+                            ListOffsetsRequestData.class,
+                            OffsetApis::listOffsets)
+                    .withNote("Linearizable, unless it asks only for earliest offsets. Searches by time skip deleted "
+                            + "records and transaction markers."),
             KafkaApi.of(
-                    ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-                    2,
-                    4,
-                    OffsetForLeaderEpochRequestData.class,
-                    OffsetApis::findEpochEnds));
+                            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+                            2,
+                            4,
+                            OffsetForLeaderEpochRequestData.class,
+                            OffsetApis::findEpochEnds)
+                    .withNote("Linearizable. All partitions of a database have one epoch, which rises only with a "
+                            + "failover or a restore, to the number of seconds since 2025."));
 
     private OffsetApis() {}
 

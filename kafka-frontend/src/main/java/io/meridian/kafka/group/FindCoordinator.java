@@ -24,11 +24,12 @@ public final class FindCoordinator {
 
     public static KafkaApi api(KafkaNode node) {
         return KafkaApi.of(
-                ApiKeys.FIND_COORDINATOR,
-                0,
-                4,
-                FindCoordinatorRequestData.class,
-                (call, request) -> find(node, call, request));
+                        ApiKeys.FIND_COORDINATOR,
+                        0,
+                        4,
+                        FindCoordinatorRequestData.class,
+                        (call, request) -> find(node, call, request))
+                .withNote("Names a node of the client's region, which forwards to the Raft leader.");
     }
 
     private static ApiMessage find(KafkaNode node, KafkaCall call, FindCoordinatorRequestData request) {

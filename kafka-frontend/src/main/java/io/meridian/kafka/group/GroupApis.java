@@ -69,18 +69,33 @@ public final class GroupApis {
 
     public List<KafkaApi> all() {
         return List.of(
-                JOIN_GROUP.servedBy(JoinGroupRequestData.class, this::join),
+                JOIN_GROUP
+                        .servedBy(JoinGroupRequestData.class, this::join)
+                        .withNote(
+                                "The first rebalance starts at once. The session timeout may be 6 s to 30 min. A member "
+                                        + "whose group no longer exists, as after a restore, gets `UNKNOWN_MEMBER_ID` and joins "
+                                        + "again."),
                 SYNC_GROUP.servedBy(SyncGroupRequestData.class, this::sync),
                 of(HEARTBEAT, HeartbeatRequestData.class, membership::heartbeat),
                 LEAVE_GROUP.servedBy(LeaveGroupRequestData.class, (call, _) -> leave(call)),
-                CONSUMER_GROUP_HEARTBEAT.servedBy(ConsumerGroupHeartbeatRequestData.class, this::heartbeat),
-                of(OFFSET_COMMIT, OffsetCommitRequestData.class, offsets::commit),
+                CONSUMER_GROUP_HEARTBEAT
+                        .servedBy(ConsumerGroupHeartbeatRequestData.class, this::heartbeat)
+                        .withNote(
+                                "The assignors are `uniform` and `range`. The session timeout is 45 s, with a heartbeat "
+                                        + "every 5 s. A regular expression matches only topics that the member may describe."),
+                of(OFFSET_COMMIT, OffsetCommitRequestData.class, offsets::commit)
+                        .withNote("Also needs the right to consume the topic. `retention_time_ms` is ignored."),
                 of(TXN_OFFSET_COMMIT, TxnOffsetCommitRequestData.class, offsets::commit),
                 OFFSET_FETCH.servedBy(OffsetFetchRequestData.class, (call, _) -> fetchOffsets(call)),
                 of(OFFSET_DELETE, OffsetDeleteRequestData.class, offsets::delete),
                 of(DESCRIBE_GROUPS, DescribeGroupsRequestData.class, administration::describe),
                 of(CONSUMER_GROUP_DESCRIBE, ConsumerGroupDescribeRequestData.class, administration::describe),
-                LIST_GROUPS.servedBy(ListGroupsRequestData.class, this::list),
+                LIST_GROUPS
+                        .servedBy(ListGroupsRequestData.class, this::list)
+                        .withNote(
+                                "Only the broker that FindCoordinator names lists anything. A group without members and "
+                                        + "offsets expires after 1 to 2 hours; one whose consumers all stopped without leaving may "
+                                        + "stay for 14 days or more."),
                 of(DELETE_GROUPS, DeleteGroupsRequestData.class, administration::delete));
     }
 

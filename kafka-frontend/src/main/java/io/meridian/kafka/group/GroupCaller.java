@@ -16,7 +16,11 @@ import org.apache.kafka.common.protocol.Errors;
 public record GroupCaller(TopicSession session, String clientId, InetAddress address, int version) {
     public static final int NEWEST_VERSION = Short.MAX_VALUE;
 
-    /** A group's name is part of the key of each of its rows. */
+    /**
+     * Limit (groups): Group name | {GROUP_CHARS_MAX} characters | {@code INVALID_GROUP_ID}
+     *
+     * <p>A group's name is part of the key of each of its rows.
+     */
     private static final int GROUP_CHARS_MAX = 512;
 
     static GroupCaller of(KafkaCall call) {

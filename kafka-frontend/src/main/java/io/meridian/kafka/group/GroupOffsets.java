@@ -41,7 +41,13 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
-/** Commits, reads and deletes the offsets of groups; see {@link GroupRequests}. */
+/**
+ * Commits, reads and deletes the offsets of groups; see {@link GroupRequests}.
+ *
+ * <p>Limit (groups): Committed offset's metadata |
+ * {org.apache.kafka.coordinator.group.GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_DEFAULT} characters, Kafka's
+ * default | {@code OFFSET_METADATA_TOO_LARGE}
+ */
 public final class GroupOffsets {
     /** A request may name this many partitions, or as many as the database may have. */
     private static final int PARTITIONS_MAX = 10_000;

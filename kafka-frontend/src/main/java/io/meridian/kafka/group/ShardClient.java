@@ -21,6 +21,10 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /** Sends requests to the shard of the caller's database. Thread-safe; blocks. */
 final class ShardClient {
+    /**
+     * Limit (groups): Request | {REQUEST_BYTES_MAX}; {GroupAdministration.GROUPS_MAX} groups;
+     * {GroupOffsets.PARTITIONS_MAX} partitions, or the database's quota of them | {@code INVALID_REQUEST}
+     */
     private static final int REQUEST_BYTES_MAX = 4 << 20;
 
     /** A classic member's id starts with its client's id. */

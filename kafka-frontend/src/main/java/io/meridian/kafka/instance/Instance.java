@@ -12,6 +12,7 @@ import io.meridian.engine.topic.instance.InstanceOperations.SaveInstance;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.instance.InstanceCalls.Advance;
 import io.meridian.kafka.leader.Leadership;
+import io.meridian.time.NodeClock;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,6 +51,7 @@ final class Instance {
 
     private static final long ITEM_BYTES = 512;
 
+    private final NodeClock clock;
     private final Leadership leadership;
     private final ConsumerInstance.Name name;
     private final ConsumerInstance.Settings settings;
@@ -77,7 +79,7 @@ final class Instance {
     private boolean hasEnded;
 
     /** When these things last happened, by {@link #nowMillis}. */
-    private long calledMillis = nowMillis();
+    private long calledMillis;
 
     private long autoCommittedMillis = calledMillis;
     private long savedMillis = calledMillis - SAVE_MILLIS_MAX;
@@ -93,6 +95,8 @@ final class Instance {
     }
 
     Instance(Leadership leadership, ConsumerInstance saved, GroupMember member, PendingClaim claim, Host host) {
+        this.clock = leadership.clock();
+        this.calledMillis = nowMillis();
         this.leadership = leadership;
         this.name = saved.name();
         this.settings = saved.settings();
@@ -105,8 +109,8 @@ final class Instance {
         this.saved = saved;
     }
 
-    private static long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    private long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanos());
     }
 
     long heapBytes() {

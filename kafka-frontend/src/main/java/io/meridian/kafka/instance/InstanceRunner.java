@@ -41,8 +41,12 @@ final class InstanceRunner {
         this.leadership = leadership;
         this.running = running;
         this.name = saved.name();
-        this.instance =
-                new Instance(leadership, saved, member, new PendingClaim(lock.newCondition()), new Instance.Host() {
+        this.instance = new Instance(
+                leadership,
+                saved,
+                member,
+                new PendingClaim(lock.newCondition(), leadership.clock()),
+                new Instance.Host() {
                     @Override
                     public void resize(long bytes) {
                         charge(bytes);
@@ -109,7 +113,7 @@ final class InstanceRunner {
 
     private void tickUntilStopped() {
         for (long pauseNanos = TICK_NANOS; ; ) {
-            LockSupport.parkNanos(pauseNanos);
+            leadership.clock().park(pauseNanos);
             lock.lock();
             try {
                 if (stopIfEnded()) {

@@ -28,13 +28,24 @@ public final class InstanceService implements LeaderService, AutoCloseable {
     private static final RecordTypes CALLS =
             new RecordTypes("consumer call", Stream.of(RecordTypes.nestedIn(InstanceCalls.class, InstanceCall.class)));
     private static final Codec<Envelope> ENVELOPE = Codec.of(Envelope.class);
+    /**
+     * Limit (topics-rest): Calls to instances on a leader | {DATABASE_CALLS_MAX} per database; {NODE_CALLS_MAX} per
+     * node | 429
+     */
     private static final int DATABASE_CALLS_MAX = 2_048;
+
     private static final int NODE_CALLS_MAX = 16_384;
 
     /** Room for about 2,000 small instances; see {@link Instance#heapBytes}. */
     private static final long DATABASE_BYTES_MAX = 16 << 20;
 
-    /** So that a database cannot take the whole budget of a small node. */
+    /**
+     * Limit (topics-rest): Consumer instances on a leader | 1/{KafkaParts.REST_HEAP_DIVISOR} of the heap; per database
+     * 1/{DATABASE_SHARES} of that, and {DATABASE_BYTES_MAX}. Each counts {Instance.INSTANCE_BYTES}, plus
+     * {Instance.ITEM_BYTES} per topic and partition | 429
+     *
+     * <p>So that a database cannot take the whole budget of a small node.
+     */
     private static final int DATABASE_SHARES = 4;
 
     private final LeaderServices leaders;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.instance;
 
+import io.meridian.time.NodeClock;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -11,16 +12,18 @@ final class PendingClaim {
     /** After this time the claiming node is assumed to have failed, and the records may be returned again. */
     static final long EXPIRY_MILLIS = 5_000;
 
+    private final NodeClock clock;
     private final Condition ended;
     private @Nullable Long id;
     private long expiryNanos;
 
-    PendingClaim(Condition ended) {
+    PendingClaim(Condition ended, NodeClock clock) {
+        this.clock = clock;
         this.ended = ended;
     }
 
     boolean isPending() {
-        return id != null && expiryNanos - System.nanoTime() > 0;
+        return id != null && expiryNanos - clock.nanos() > 0;
     }
 
     /** Returns false if another claim is pending. */
@@ -29,7 +32,7 @@ final class PendingClaim {
             return false;
         }
         id = claim;
-        expiryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(EXPIRY_MILLIS);
+        expiryNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(EXPIRY_MILLIS);
         return true;
     }
 
@@ -43,7 +46,7 @@ final class PendingClaim {
     /** Waits until the claim that is pending now has ended. Other calls run meanwhile, and may begin the next one. */
     void await(long timeoutMillis) {
         Long awaited = id;
-        long leftNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(timeoutMillis), expiryNanos - System.nanoTime());
+        long leftNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(timeoutMillis), expiryNanos - clock.nanos());
         try {
             while (awaited != null && awaited.equals(id) && leftNanos > 0) {
                 leftNanos = ended.awaitNanos(leftNanos);

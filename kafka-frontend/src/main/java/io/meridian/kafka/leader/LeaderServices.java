@@ -6,6 +6,7 @@ import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Bytes;
 import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.router.Router;
+import io.meridian.time.NodeClock;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ public final class LeaderServices implements AutoCloseable {
     /** How often a waiting caller checks that it has asked the right node: a deposed leader may never respond. */
     private static final long CHECK_MILLIS = 250;
 
+    private final NodeClock clock;
     private final MainGroups groups;
     private final Function<String, Channel> channels;
     private final Map<String, LeaderService> services = new ConcurrentHashMap<>();
@@ -39,6 +41,7 @@ public final class LeaderServices implements AutoCloseable {
 
     /** @param channels returns the channel to a node */
     public LeaderServices(Router router, TopicPolicies policies, Function<String, Channel> channels) {
+        this.clock = router.clock();
         this.groups = new MainGroups(router, policies, new GroupCalls(router));
         this.channels = channels;
     }
@@ -55,16 +58,16 @@ public final class LeaderServices implements AutoCloseable {
      */
     public Bytes call(Request request) {
         long timeoutMillis = groups.router().requestTimeoutMillis();
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        long deadlineNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (true) {
             try {
                 return attempt(request, timeoutMillis + request.waitMillis);
             } catch (NotCoordinatorException | CoordinatorNotAvailableException failed) {
                 boolean mayRepeat = request.isIdempotent || failed instanceof NotCoordinatorException;
-                if (!mayRepeat || hasEndedWaits || System.nanoTime() - deadlineNanos >= 0) {
+                if (!mayRepeat || hasEndedWaits || clock.nanos() - deadlineNanos >= 0) {
                     throw new CoordinatorNotAvailableException(failed.getMessage());
                 }
-                GroupCalls.pause(GroupCalls.RETRY_MILLIS);
+                GroupCalls.pause(GroupCalls.RETRY_MILLIS, clock);
             }
         }
     }

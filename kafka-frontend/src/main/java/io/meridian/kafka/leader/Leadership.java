@@ -11,6 +11,7 @@ import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.route.GroupRoute;
+import io.meridian.time.NodeClock;
 import java.util.Optional;
 
 /** This node's role as the leader of the group that has a database's topics. It may end at any time. Thread-safe. */
@@ -23,6 +24,11 @@ public final class Leadership {
         this.groups = groups;
         this.database = database;
         this.route = route;
+    }
+
+    /** The node's clock. */
+    public NodeClock clock() {
+        return groups.router().clock();
     }
 
     public int database() {

@@ -11,6 +11,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.notify.Effects;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.metadata.Database;
@@ -31,7 +32,11 @@ import org.slf4j.LoggerFactory;
 public final class Maintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
 
-    /** Thousands of sleeping databases may be due together, and a client's wake must not queue behind all of them. */
+    /**
+     * Limit (maintenance): Databases in maintenance at once, per node | {RUNNING_MAX} | They wait
+     *
+     * <p>Thousands of sleeping databases may be due together, and a client's wake must not queue behind all of them.
+     */
     private static final int RUNNING_MAX = 4;
 
     /** Leaves most of the applier's time to clients while a database has a backlog. */
@@ -66,7 +71,9 @@ public final class Maintenance implements AutoCloseable {
         this.calls = new GroupCalls(router);
         this.watches = new AlarmWatches(
                 router,
-                new AlarmWatch.Kind(Effects.MAINTENANCE, keys -> keys.topics().maintenance()),
+                new AlarmWatch.Kind(
+                        Effects.MAINTENANCE,
+                        keys -> keys.part(GroupTopics.class).maintenance()),
                 loop,
                 (leader, database, _) -> add(new Due(leader, database)));
     }

@@ -36,7 +36,10 @@ import org.apache.kafka.common.protocol.types.SchemaException;
 
 /** Lists, describes, resets and deletes consumer groups; see {@link TopicManagement}. */
 public final class ManagedGroups {
-    /** Bounds the reads for one page, if the user may see few of the groups. */
+    /**
+     * Limit (management): Pages that one request searches for groups that its user may see | {READS_MAX} | The list
+     * ends there
+     */
     private static final int READS_MAX = 64;
 
     private final GroupRequests coordinator;

@@ -27,7 +27,11 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads pages of committed records in both directions, and produces single records; see {@link TopicManagement}. */
+/**
+ * Reads pages of committed records in both directions, and produces single records; see {@link TopicManagement}.
+ *
+ * <p>Limit (management): Records from which pages are being built | 1/{KafkaParts.REST_HEAP_DIVISOR} of the heap | 429
+ */
 public final class ManagedRecords {
     /** A page ends after this many bytes of its items, so that a slow reader holds little memory. */
     public static final int PAGE_BYTES_MAX = 256 << 10;
@@ -35,7 +39,10 @@ public final class ManagedRecords {
     /** And after this many bytes of the records from which its items are made. */
     private static final int FETCH_BYTES_MAX = 4 << 20;
 
-    /** Bounds the work for one page. Where these find nothing, the page is empty and the next one continues. */
+    /**
+     * Limit (management): Page of records: reads in a gap from compaction or aborted transactions | {FETCHES_MAX} | The
+     * page is empty, and the next one continues
+     */
     private static final int FETCHES_MAX = 16;
 
     private static final int GAP_GROWTH = 4;
@@ -172,7 +179,7 @@ public final class ManagedRecords {
             FetchPosition position = new FetchPosition(
                     new Topic.Ref(query.topic, topic), query.partition, from, FETCH_BYTES_MAX, FetchPosition.NO_EPOCH);
             try (MemoryReservation memory =
-                    new MemoryReservation(budget, session.access().databaseId(), 0)) {
+                    new MemoryReservation(budget, session.access().databaseId(), 0, session.clock())) {
                 FetchedRecords fetched = new RecordFetcher(session, wantedBytes -> reserve(memory, wantedBytes))
                         .fetch(List.of(position), new FetchOptions(0, 1, FETCH_BYTES_MAX, true), query.limit)
                         .getFirst();

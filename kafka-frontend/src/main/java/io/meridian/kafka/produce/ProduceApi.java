@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves Produce. A request's valid batches become one write, and the connection's next request starts as soon as that
  * is submitted. Every value of {@code acks} is as durable as {@code all}.
+ *
+ * <p>Limit (kafka): Produced batches of a database that are decompressed at once | Half of the node's cores | They wait
  */
 public final class ProduceApi {
     private static final int VERSION_MAX = 11;
@@ -60,7 +62,11 @@ public final class ProduceApi {
     private ProduceApi() {}
 
     public static KafkaApi api() {
-        return new KafkaApi(ApiKeys.PRODUCE, 0, VERSION_MAX, new ProduceApi()::start);
+        return new KafkaApi(ApiKeys.PRODUCE, 0, VERSION_MAX, new ProduceApi()::start)
+                .withNote("Versions 0 to 2 are offered because librdkafka needs that to compress, but close the "
+                        + "connection. A batch that claims `LogAppendTime`, has wrong record offsets or is followed"
+                        + " by a fragment is refused. A refusal names no single record. The transactional id is "
+                        + "checked for every batch.");
     }
 
     private CompletableFuture<ProduceResponseData> start(KafkaCall call) {

@@ -103,7 +103,7 @@ public final class RecordProducer {
     /** Retries after an unknown outcome until the engine accepts or rejects the append. */
     private static List<Append.Result> appendUntilKnown(
             TopicSession session, AppendAll append, BooleanSupplier mayWait) {
-        long deadlineNanos = System.nanoTime() + RETRY_NANOS_MAX;
+        long deadlineNanos = session.clock().nanos() + RETRY_NANOS_MAX;
         boolean mayBeApplied = false;
         while (true) {
             try {
@@ -114,11 +114,11 @@ public final class RecordProducer {
                     throw failed;
                 }
             }
-            if (!mayWait.getAsBoolean() || System.nanoTime() - deadlineNanos >= 0) {
+            if (!mayWait.getAsBoolean() || session.clock().nanos() - deadlineNanos >= 0) {
                 throw Errors.REQUEST_TIMED_OUT.exception(
                         "the outcome is unknown: either all records were appended or none");
             }
-            GroupCalls.pause(RETRY_PAUSE_MILLIS);
+            GroupCalls.pause(RETRY_PAUSE_MILLIS, session.clock());
         }
     }
 

@@ -19,7 +19,12 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * or on a producer's sequence are left to {@link Append}. Not thread-safe.
  */
 public final class BatchChecker {
-    /** The limit on the uncompressed bytes of a request, which could otherwise hold thousands of compression bombs. */
+    /**
+     * Limit (topics): Produce request, uncompressed | {REQUEST_EXPANDED_BYTES_MAX}, counting {DECOMPRESSOR_COST_BYTES}
+     * more for each compressed batch | The remaining batches get {@code MESSAGE_TOO_LARGE}
+     *
+     * <p>A request could otherwise hold thousands of compression bombs.
+     */
     static final long REQUEST_EXPANDED_BYTES_MAX = 4L * RecordCursor.EXPANDED_BYTES_MAX;
 
     /** Setting up a decompressor costs about as much as this much output, however small the batch is. */

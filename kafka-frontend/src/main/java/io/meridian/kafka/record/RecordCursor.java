@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class RecordCursor implements AutoCloseable {
-    /** The limit on the uncompressed size of a batch's records. */
+    /** Limit (topics): Produced batch, uncompressed | {EXPANDED_BYTES_MAX} | {@code MESSAGE_TOO_LARGE} */
     public static final int EXPANDED_BYTES_MAX = 64 << 20;
 
+    /**
+     * Limit (topics): Record, uncompressed | {RECORD_BYTES_MAX}, and {HEADERS_MAX} headers | {@code MESSAGE_TOO_LARGE}
+     */
     public static final int RECORD_BYTES_MAX = 16 << 20;
 
     /** A header of two bytes becomes objects of eighty. */

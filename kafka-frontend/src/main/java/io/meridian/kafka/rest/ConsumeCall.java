@@ -45,7 +45,7 @@ record ConsumeCall(
 
     Response run(long waitMillis) {
         RecordEncoding encoding = call.encoding();
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        long deadlineNanos = call.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         boolean hasBadPosition = false;
         while (true) {
             List<PartitionOffset> positions = new ArrayList<>(
@@ -83,8 +83,9 @@ record ConsumeCall(
         }
     }
 
-    private static long millisUntil(long deadlineNanos) {
-        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
+    private long millisUntil(long deadlineNanos) {
+        return Math.max(
+                0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - call.clock().nanos()));
     }
 
     private static long newClaimId() {

@@ -30,7 +30,13 @@ import org.apache.kafka.common.protocol.Errors;
 /** The endpoints of consumer instances and their groups. */
 record ConsumerEndpoints(InstanceService instances) {
     private static final int NAME_CHARS_MAX = 255;
+    /**
+     * Limit (topics-rest): Consumer instance | {TOPICS_MAX} topics; names of {NAME_CHARS_MAX} characters;
+     * {SESSION_MILLIS} without a call, or up to {SESSION_MILLIS_MAX} with {@code Kafka-Session-Timeout-Ms} | 400; it is
+     * deleted
+     */
     private static final int TOPICS_MAX = 100;
+
     private static final int AUTO_COMMIT_MILLIS = 5_000;
     private static final int SESSION_MILLIS = 120_000;
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.rest;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.http.HttpException;
+import io.meridian.http.JsonLimits;
 import io.meridian.kafka.instance.PartitionOffset;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -19,22 +19,24 @@ import org.apache.kafka.common.TopicPartition;
 
 /** A value in a request's body. Its methods throw status 400 if it has the wrong type; no error quotes the body. */
 record JsonInput(JsonNode node) {
+    /**
+     * Limit (topics-rest): Request's JSON | {ITEMS_MAX} elements in an array; {TOKENS_MAX} tokens; {DEPTH_MAX} levels |
+     * 413
+     */
     static final int ITEMS_MAX = 10_000;
 
-    /** A small token becomes a much larger object, so the size of the body does not bound the memory. */
     private static final int TOKENS_MAX = 250_000;
-
     private static final int DEPTH_MAX = 16;
-    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxTokenCount(TOKENS_MAX)
-                            .maxNestingDepth(DEPTH_MAX)
-                            .maxStringLength(Integer.MAX_VALUE)
-                            .build())
-                    // Upstash's own examples have one.
+    private static final JsonLimits LIMITS = new JsonLimits(
+            DEPTH_MAX,
+            JsonLimits.UNLIMITED,
+            JsonLimits.NAME_CHARS_DEFAULT,
+            JsonLimits.NUMBER_CHARS_DEFAULT,
+            TOKENS_MAX);
+
+    /** Upstash's own examples have a trailing comma. */
+    private static final JsonMapper JSON = JsonMapper.builder(LIMITS.factory()
                     .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
-                    // A table of names would be shared by all tenants.
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();

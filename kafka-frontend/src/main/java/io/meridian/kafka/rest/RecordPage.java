@@ -25,8 +25,14 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record RecordPage(List<PartitionOffset> positions, List<FetchedRecords> results) {
     private static final int BYTES_MAX = 1 << 20;
+    /**
+     * Limit (topics-rest): Response | {RECORDS_MAX} records or {BYTES_MAX} of them, but at least one | The next call
+     * continues
+     */
     private static final int RECORDS_MAX = 1_000;
+
     private static final long DEFAULT_WAIT_MILLIS = 1_000;
+    /** Limit (topics-rest): Wait for records | {WAIT_MILLIS_MAX} | The next call continues */
     private static final long WAIT_MILLIS_MAX = 60_000;
 
     static final RecordPage EMPTY = new RecordPage(List.of(), List.of());

@@ -20,6 +20,7 @@ import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.service.RequestSession;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
@@ -55,7 +56,11 @@ final class RestCall {
         this.request = request;
         this.routerSession = routerSession;
         this.memory = new MemoryReservation(
-                budget, routerSession.access().databaseId(), MEMORY_WAIT_MILLIS_MAX, this::mayWait);
+                budget,
+                routerSession.access().databaseId(),
+                MEMORY_WAIT_MILLIS_MAX,
+                this::mayWait,
+                node.router().clock());
         this.session = new RoutedTopicSession(node, new CommandChannel() {
             @Override
             public Access access() {
@@ -67,6 +72,11 @@ final class RestCall {
                 routerSession.execute(line, level, sink);
             }
         });
+    }
+
+    /** The node's clock. */
+    NodeClock clock() {
+        return node.router().clock();
     }
 
     Request request() {

@@ -15,7 +15,6 @@ import io.meridian.router.budget.PerDatabaseLimit;
 import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.service.Caller;
 import io.meridian.router.service.RequestSession;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.IdentityHashMap;
@@ -35,12 +34,13 @@ public final class RestGateway {
     /** Upstash's errors repeat their status. */
     public static final ErrorFormat ERRORS = RestJson::error;
 
-    /** The requests in progress, most of which wait for records. */
+    /**
+     * Limit (topics-rest): Requests in progress, including those that wait for records | {DATABASE_REQUESTS_MAX} per
+     * database; {NODE_REQUESTS_MAX} per node | 429
+     */
     private static final int DATABASE_REQUESTS_MAX = 1_024;
 
     private static final int NODE_REQUESTS_MAX = 16_384;
-    private static final Set<HttpMethod> GET = Set.of(HttpMethod.GET);
-    private static final Set<HttpMethod> GET_OR_POST = Set.of(HttpMethod.GET, HttpMethod.POST);
 
     /** A webhook stores headers of any name. The wildcard does not cover requests with credentials. */
     private static final Response PREFLIGHT = Response.empty(HttpResponseStatus.OK)
@@ -64,31 +64,15 @@ public final class RestGateway {
     public RestGateway(KafkaNode node, RecordProducer producer, InstanceService instances, long responseBytesMax) {
         this.node = node;
         this.responseMemory = new SharedBudget(responseBytesMax);
-        ProduceEndpoints produce = new ProduceEndpoints(producer);
-        ConsumerEndpoints consumers = new ConsumerEndpoints(instances);
-        this.routes = Routes.of(
-                route(GET_OR_POST, "/produce", produce::produce),
-                route(GET_OR_POST, "/produce/{topic}", produce::produceToTopic),
-                route(GET, "/produce/{topic}/{value...}", produce::produceFromPath),
-                route(GET_OR_POST, RestLogin.WEBHOOK, produce::webhook),
-                route(GET_OR_POST, "/fetch", TopicEndpoints::fetch),
-                route(GET_OR_POST, "/offsets/{when}", TopicEndpoints::offsets),
-                route(GET, "/topics", TopicEndpoints::topics),
-                route(GET_OR_POST, "/consume/{group}/{instance}", consumers::consume),
-                route(GET, "/consume/{group}/{instance}/{topic}", consumers::consumeFromPath),
-                route(GET_OR_POST, "/commit/{group}/{instance}", consumers::commit),
-                route(GET_OR_POST, "/committed/{group}/{instance}", ConsumerEndpoints::committed),
-                route(
-                        Set.of(HttpMethod.POST, HttpMethod.DELETE),
-                        "/delete-consumer/{group}/{instance}",
-                        consumers::delete),
-                route(GET, "/consumers", consumers::list));
+        this.routes = Routes.of(RestEndpoint.all(producer, instances).stream()
+                .map(this::register)
+                .toArray(Route[]::new));
     }
 
     /** The route serves only for matching, so its own handler is never called. */
-    private Route route(Set<HttpMethod> methods, String pattern, Function<RestCall, Response> endpoint) {
-        Route route = Route.anonymous(methods, pattern, RestGateway::handleAnonymous);
-        endpoints.put(route, endpoint);
+    private Route register(RestEndpoint endpoint) {
+        Route route = Route.anonymous(endpoint.methods(), endpoint.pattern(), RestGateway::handleAnonymous);
+        endpoints.put(route, endpoint.handler());
         return route;
     }
 
@@ -118,7 +102,7 @@ public final class RestGateway {
             throw unmatched.status().equals(HttpResponseStatus.NOT_FOUND)
                     ? new HttpException(
                             HttpResponseStatus.NOT_FOUND,
-                            "not found; a consumer's path is /consume/GROUP/INSTANCE. See docs/kafka-rest.md")
+                            "not found; a consumer's path is /consume/GROUP/INSTANCE. See docs/guides/kafka.md")
                     : unmatched;
         }
     }

@@ -30,10 +30,15 @@ final class TopicEndpoints {
         if (positions.isEmpty()) {
             throw HttpException.badRequest("expected 'topic', 'partition' and 'offset', or 'topicPartitionOffsets'");
         }
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RecordPage.waitMillisOf(call, body));
+        long deadlineNanos = call.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(RecordPage.waitMillisOf(call, body));
         while (true) {
             RecordPage page = RecordPage.read(
-                    call, positions, Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
+                    call,
+                    positions,
+                    Math.max(
+                            0,
+                            TimeUnit.NANOSECONDS.toMillis(
+                                    deadlineNanos - call.clock().nanos())));
             // After the read, during which the database may have changed its group.
             truncation.run(call);
             page.throwIf(call, _ -> true);

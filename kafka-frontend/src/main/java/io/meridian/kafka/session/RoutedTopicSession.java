@@ -18,6 +18,7 @@ import io.meridian.router.Router;
 import io.meridian.router.common.Access;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Layouts;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,6 +64,11 @@ public final class RoutedTopicSession implements TopicSession {
     @Override
     public Access access() {
         return channel.access();
+    }
+
+    @Override
+    public NodeClock clock() {
+        return node.router().clock();
     }
 
     @Override
@@ -212,7 +218,8 @@ public final class RoutedTopicSession implements TopicSession {
                 topics.stream()
                         .map(topic -> Effects.nameOfTopic(database, topic))
                         .toList(),
-                watches::remove);
+                watches::remove,
+                node.router().clock());
         watches.add(watch);
         if (hasEndedWaits) {
             watch.end();

@@ -6,11 +6,11 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.notify.Effects;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.router.route.GroupRoute;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -24,6 +24,7 @@ final class TopicWatch implements TopicSession.Watch {
 
     private static final long REMOTE_WAIT_MILLIS = 60_000;
 
+    private final NodeClock clock;
     private final Supplier<GroupRoute> mainRoute;
     private final List<Effects.Name> topics;
     private final Consumer<TopicWatch> onClose;
@@ -33,7 +34,9 @@ final class TopicWatch implements TopicSession.Watch {
     private boolean isRemote;
     private volatile boolean isEnded;
 
-    TopicWatch(Supplier<GroupRoute> mainRoute, List<Effects.Name> topics, Consumer<TopicWatch> onClose) {
+    TopicWatch(
+            Supplier<GroupRoute> mainRoute, List<Effects.Name> topics, Consumer<TopicWatch> onClose, NodeClock clock) {
+        this.clock = clock;
         this.mainRoute = mainRoute;
         this.topics = topics;
         this.onClose = onClose;
@@ -56,7 +59,7 @@ final class TopicWatch implements TopicSession.Watch {
 
     @Override
     public boolean await(long timeoutMillis) {
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanos();
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         long leftNanos = timeoutNanos;
         do {
@@ -66,12 +69,12 @@ final class TopicWatch implements TopicSession.Watch {
             }
             GroupView now = mainRoute.get().view();
             if (!now.equals(view) || (isSignalled && isRemote)) {
-                LockSupport.parkNanos(Math.min(leftNanos, REMOTE_PAUSE_NANOS));
+                clock.park(Math.min(leftNanos, REMOTE_PAUSE_NANOS));
                 view = now;
                 register();
                 return true;
             }
-            leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+            leftNanos = timeoutNanos - (clock.nanos() - startNanos);
             if (isSignalled || (leftNanos > 0 && !view.isLive())) {
                 return true;
             }

@@ -47,7 +47,7 @@ final class CommittedRecords {
         this.session = session;
         this.fetcher = new RecordFetcher(session, this::reserve);
         this.memory = memory;
-        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        this.deadlineNanos = session.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     private int reserve(int wantedBytes) {
@@ -74,7 +74,7 @@ final class CommittedRecords {
         long offset = from;
         // Most commands want few records, so the fetches start small.
         for (int bytesMax = FETCH_BYTES_MIN; offset < until; bytesMax = Math.min(4 * bytesMax, FETCH_BYTES_MAX)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
+            if (session.clock().nanos() - deadlineNanos > 0) {
                 throw new CommandException(TOO_SLOW);
             }
             // Of the earlier fetches, only the records in the reply are still in memory.

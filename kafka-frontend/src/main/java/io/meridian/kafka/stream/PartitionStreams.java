@@ -23,10 +23,21 @@ import java.util.concurrent.CompletableFuture;
 
 /** Answers stream commands on partitions, each on a virtual thread. Thread-safe. */
 public final class PartitionStreams implements PartitionReader {
+    /**
+     * Limit (feeds): Stream reads of partitions that run at once | {READS_PER_DATABASE} per database | They wait for
+     * the request timeout, and then get {@code BUSY}
+     */
     private static final int READS_PER_DATABASE = 4;
+
     private static final long MEMORY_WAIT_MILLIS = 2_000;
 
-    /** With less, a single read of the largest range could wait for the memory that it holds itself. */
+    /**
+     * Limit (feeds): Records that stream reads of partitions hold | 1/{KafkaParts.BUDGET_HEAP_DIVISOR} of the heap, at
+     * least {BUDGET_BYTES_MIN}. Once less than a quarter is free, a created database gets 1/{SharedBudget.SHARES} | A
+     * read waits for {MEMORY_WAIT_MILLIS}, and then gets {@code BUSY}
+     *
+     * <p>With less, a single read of the largest range could wait for the memory that it holds itself.
+     */
     private static final long BUDGET_BYTES_MIN = 4 * StreamReplies.RANGE_BYTES_MAX;
 
     private final KafkaNode node;
@@ -62,7 +73,7 @@ public final class PartitionStreams implements PartitionReader {
 
     private Reply replyTo(PartitionRead read, TopicSession session, long timeoutMillis) {
         int database = session.access().databaseId();
-        try (MemoryReservation memory = new MemoryReservation(budget, database, MEMORY_WAIT_MILLIS)) {
+        try (MemoryReservation memory = new MemoryReservation(budget, database, MEMORY_WAIT_MILLIS, session.clock())) {
             StreamReplies replies = new StreamReplies(new CommittedRecords(session, memory, timeoutMillis));
             Reply reply = replies.to(read);
             replies.countConsumed(session);

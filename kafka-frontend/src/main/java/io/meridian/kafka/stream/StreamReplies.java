@@ -21,10 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the reply to one stream command on partitions. */
 final class StreamReplies {
-    /** XREAD ends its reply at this size, as it does for streams. */
+    /**
+     * Limit (feeds): Reply to {@code XREAD} on a partition | {READ_BYTES_MAX}; the first entry may be larger | The
+     * reply ends
+     */
     private static final long READ_BYTES_MAX = 4 << 20;
 
-    /** A range is returned in full or refused. Its first entry may have any size. */
+    /**
+     * Limit (feeds): Reply to {@code XRANGE} on a partition | {RANGE_BYTES_MAX}; the first entry may be larger |
+     * {@code ERR}
+     */
     static final long RANGE_BYTES_MAX = 8 << 20;
 
     private static final Reply.Failure TOO_LARGE =

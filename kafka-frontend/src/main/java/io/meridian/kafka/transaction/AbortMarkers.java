@@ -30,8 +30,10 @@ import org.apache.kafka.common.protocol.Errors;
  * transaction is aborted and its producer is fenced, because it could otherwise commit the rest.
  */
 public final class AbortMarkers {
-    public static final KafkaApi API =
-            KafkaApi.of(ApiKeys.WRITE_TXN_MARKERS, 1, 1, WriteTxnMarkersRequestData.class, AbortMarkers::write);
+    public static final KafkaApi API = KafkaApi.of(
+                    ApiKeys.WRITE_TXN_MARKERS, 1, 1, WriteTxnMarkersRequestData.class, AbortMarkers::write)
+            .withNote("Aborts the transaction in all its partitions, and fences its producer. Needs the rights "
+                    + "to consume the topic and to use the transactional id.");
 
     private AbortMarkers() {}
 

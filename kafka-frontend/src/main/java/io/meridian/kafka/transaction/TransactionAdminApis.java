@@ -19,6 +19,7 @@ import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.RegexLimit;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.cluster.Brokers;
+import io.meridian.time.NodeClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,10 @@ public final class TransactionAdminApis {
     /** A request may name as many ids as a database may have. */
     private static final int IDS_MAX = 50_000;
 
+    /**
+     * Limit (kafka-transactions): Regular expression of a ListTransactions | {RegexLimit.REGEX_SIZE_MAX} characters, as
+     * for a group; {MATCHING_NANOS_MAX} of matching | {@code INVALID_REGULAR_EXPRESSION}; {@code POLICY_VIOLATION}
+     */
     private static final long MATCHING_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private static final int NONE = -1;
@@ -65,23 +70,26 @@ public final class TransactionAdminApis {
     public static List<KafkaApi> of(KafkaNode node) {
         return List.of(
                 KafkaApi.of(
-                        ApiKeys.LIST_TRANSACTIONS,
-                        0,
-                        2,
-                        ListTransactionsRequestData.class,
-                        (call, request) -> list(node, call, request)),
+                                ApiKeys.LIST_TRANSACTIONS,
+                                0,
+                                2,
+                                ListTransactionsRequestData.class,
+                                (call, request) -> list(node, call, request))
+                        .withNote("Only the broker that FindCoordinator names lists anything."),
                 KafkaApi.of(
-                        ApiKeys.DESCRIBE_TRANSACTIONS,
-                        0,
-                        0,
-                        DescribeTransactionsRequestData.class,
-                        TransactionAdminApis::describe),
+                                ApiKeys.DESCRIBE_TRANSACTIONS,
+                                0,
+                                0,
+                                DescribeTransactionsRequestData.class,
+                                TransactionAdminApis::describe)
+                        .withNote("Only an open transaction has a start time."),
                 KafkaApi.of(
-                        ApiKeys.DESCRIBE_PRODUCERS,
-                        0,
-                        0,
-                        DescribeProducersRequestData.class,
-                        TransactionAdminApis::describeProducers));
+                                ApiKeys.DESCRIBE_PRODUCERS,
+                                0,
+                                0,
+                                DescribeProducersRequestData.class,
+                                TransactionAdminApis::describeProducers)
+                        .withNote("The coordinator epoch is -1."));
     }
 
     private static ListTransactionsResponseData list(
@@ -90,7 +98,8 @@ public final class TransactionAdminApis {
                 .setUnknownStateFilters(request.stateFilters().stream()
                         .filter(state -> !STATES.contains(state))
                         .toList());
-        Predicate<String> isWanted = idFilter(request.transactionalIdPattern());
+        Predicate<String> isWanted =
+                idFilter(request.transactionalIdPattern(), node.router().clock());
         // Every broker reads them, so that during an election clients retry instead of finding none.
         List<Listed> all = call.session().readLinearizable(new ListTransactions());
         if (!Brokers.isCoordinator(node, call)) {
@@ -99,7 +108,7 @@ public final class TransactionAdminApis {
         Set<String> states = Set.copyOf(request.stateFilters());
         Set<Long> producers = Set.copyOf(request.producerIdFilters());
         TopicRights rights = call.session().rights();
-        long nowMillis = System.currentTimeMillis();
+        long nowMillis = node.router().clock().wallMillis();
         for (Listed listed : all) {
             Transaction transaction = listed.transaction();
             if ((states.isEmpty() || states.contains(stateOf(transaction)))
@@ -119,7 +128,7 @@ public final class TransactionAdminApis {
         return response;
     }
 
-    private static Predicate<String> idFilter(@Nullable String regex) {
+    private static Predicate<String> idFilter(@Nullable String regex, NodeClock clock) {
         if (regex == null || regex.isEmpty()) {
             return _ -> true;
         }
@@ -137,9 +146,9 @@ public final class TransactionAdminApis {
             if (spentNanos[0] > MATCHING_NANOS_MAX) {
                 throw Errors.POLICY_VIOLATION.exception("matching takes too long; use a simpler regular expression");
             }
-            long start = System.nanoTime();
+            long start = clock.nanos();
             boolean matches = pattern.matches(id);
-            spentNanos[0] += System.nanoTime() - start;
+            spentNanos[0] += clock.nanos() - start;
             return matches;
         };
     }

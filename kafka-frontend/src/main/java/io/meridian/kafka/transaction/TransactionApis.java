@@ -34,10 +34,17 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** InitProducerId and the requests of a transaction, in the versions before KIP-890. */
+/**
+ * InitProducerId and the requests of a transaction, in the versions before KIP-890.
+ *
+ * <p>Limit (kafka-transactions): {@code transaction.timeout.ms} | {kafka.transaction-timeout-max} |
+ * {@code INVALID_TRANSACTION_TIMEOUT}
+ */
 public final class TransactionApis {
     public static final List<KafkaApi> ALL = List.of(
-            KafkaApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequestData.class, TransactionApis::init),
+            KafkaApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequestData.class, TransactionApis::init)
+                    .withNote("The timeout may be up to `kafka.transaction-timeout-max`. Fencing a producer with an "
+                            + "open transaction raises the epoch by 1, not by 2."),
             KafkaApi.of(
                     ApiKeys.ADD_PARTITIONS_TO_TXN,
                     0,
@@ -46,10 +53,14 @@ public final class TransactionApis {
                     TransactionApis::addPartitions),
             KafkaApi.of(
                     ApiKeys.ADD_OFFSETS_TO_TXN, 0, 3, AddOffsetsToTxnRequestData.class, TransactionApis::addOffsets),
-            KafkaApi.of(ApiKeys.END_TXN, 0, 3, EndTxnRequestData.class, TransactionApis::end));
+            KafkaApi.of(ApiKeys.END_TXN, 0, 3, EndTxnRequestData.class, TransactionApis::end)
+                    .withNote("Writes markers only in the partitions where the transaction has records."));
 
+    /** Limit (kafka-transactions): Transactional id | {ID_LENGTH_MAX} characters | {@code INVALID_REQUEST} */
     static final int ID_LENGTH_MAX = 1_024;
+    /** Limit (kafka-transactions): Partitions in one AddPartitionsToTxn | {PARTITIONS_MAX} | {@code INVALID_REQUEST} */
     private static final int PARTITIONS_MAX = 10_000;
+
     private static final int NONE = -1;
 
     private TransactionApis() {}

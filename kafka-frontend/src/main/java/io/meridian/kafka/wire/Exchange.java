@@ -7,6 +7,7 @@ import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.fetch.MemoryReservation;
 import io.meridian.router.common.Access;
+import io.meridian.time.NodeClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;
@@ -44,6 +45,7 @@ final class Exchange implements KafkaCall {
     /** Smaller responses need no budget. */
     private static final int SMALL_BYTES_MAX = 4 * 1024;
 
+    private final NodeClock clock;
     private final PortContext port;
     private final Peer peer;
     private final FrameReader.Frame frame;
@@ -77,12 +79,13 @@ final class Exchange implements KafkaCall {
 
     /** @param access empty for a client that may only ask for the versions */
     Exchange(PortContext port, Peer peer, FrameReader.Frame frame, Optional<Access> access) {
+        this.clock = port.clock();
         this.port = port;
         this.peer = peer;
         this.frame = frame;
         this.access = access;
         this.database = access.map(Access::databaseId).orElse(0);
-        this.responseMemory = new MemoryReservation(port.responses(), database, MEMORY_WAIT_MILLIS);
+        this.responseMemory = new MemoryReservation(port.responses(), database, MEMORY_WAIT_MILLIS, clock);
     }
 
     /** Parses the request and runs its handler, which may block. The result never fails. */
@@ -97,10 +100,10 @@ final class Exchange implements KafkaCall {
             if (api.isEmpty()) {
                 throw new InvalidRequestException(header.apiKey() + " " + header.apiVersion() + " is not offered");
             }
-            long startNanos = System.nanoTime();
+            long startNanos = clock.nanos();
             parse(header);
             return handle(api.get())
-                    .whenComplete((_, _) -> port.counts().took(header.apiKey(), System.nanoTime() - startNanos));
+                    .whenComplete((_, _) -> port.counts().took(header.apiKey(), clock.nanos() - startNanos));
         } catch (RuntimeException malformed) {
             port.counts().refusedFrame();
             // Only the class, because the parser's messages may quote the request.

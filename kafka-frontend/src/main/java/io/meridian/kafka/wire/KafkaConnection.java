@@ -10,6 +10,7 @@ import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.Connection;
 import io.meridian.router.listener.ClientPort;
+import io.meridian.time.NodeClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -50,18 +51,37 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     private static final ThreadFactory HANDLERS =
             Thread.ofVirtual().name("kafka-request").factory();
 
-    /** Java's producer has five requests in flight; librdkafka's has any number. */
+    /**
+     * Limit (kafka): Unanswered requests of a connection | {IN_FLIGHT_MAX}; one without access to a database | The
+     * socket is not read
+     *
+     * <p>Java's producer has five requests in flight; librdkafka's has any number.
+     */
     private static final int IN_FLIGHT_MAX = 16;
 
     private static final int CLIENT_NAME_CHARS_MAX = 128;
     private static final long USERS_RETRY_MILLIS = 50;
 
-    /** As in Kafka. It slows down a client that retries, and hides how long the check of its password took. */
+    /**
+     * Limit (kafka): SASL logins of a connection | One | The connection is closed; after a failure, with a delay of
+     * {FAILED_LOGIN_DELAY_MILLIS}
+     *
+     * <p>As in Kafka. It slows down a client that retries, and hides how long the check of its password took.
+     */
     private static final long FAILED_LOGIN_DELAY_MILLIS = 100;
 
-    /** How long a client may read nothing of its responses, and a request may hold budget that others wait for. */
+    /**
+     * Limit (kafka): Frames beyond {RequestBudget.SHORT_BYTES_MAX} per connection | The budget for large requests that
+     * RESP also uses | The socket is not read. A connection that stalls for {STALL_MILLIS / 2} to {STALL_MILLIS} while
+     * others wait for its budget is closed
+     *
+     * <p>Limit (kafka): Unwritten responses | {STALL_MILLIS} to {STALL_MILLIS * 2} in which the client reads less than
+     * about 200 KB. No further request starts while more than
+     * {io.netty.channel.WriteBufferWaterMark.DEFAULT_HIGH_WATER_MARK:bytes} are unwritten | The connection is closed
+     */
     private static final long STALL_MILLIS = 15_000;
 
+    private final NodeClock clock;
     private final PortContext port;
     private final Channel channel;
     private final LoopContext loop;
@@ -82,7 +102,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     // What the previous check found: the partial frame, and the oldest request.
     private FrameReader.@Nullable Frame checkedFrame;
     private @Nullable Slot checkedSlot;
-    private long activeNanos = System.nanoTime();
+    private long activeNanos;
     private boolean isInputShutdown;
     // Whether no further request starts.
     private boolean isStopped;
@@ -103,6 +123,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     }
 
     KafkaConnection(PortContext port, Channel channel) {
+        this.clock = port.clock();
+        this.activeNanos = clock.nanos();
         this.port = port;
         this.channel = channel;
         this.loop = port.node().router().loopContext(channel.eventLoop());
@@ -122,7 +144,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         RouterSession session = loop.open(KafkaFrontend.INSTANCE, this);
         session.client().library("LIB-NAME", "kafka");
         SessionChannel commands =
-                new SessionChannel(session, loop, port.limits().requestBytesMax());
+                new SessionChannel(session, loop, port.limits().requestBytesMax(), clock);
         open = new Open(
                 session,
                 commands,
@@ -380,7 +402,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         while (!slots.isEmpty() && slots.getFirst().outcome != null) {
             Slot slot = slots.removeFirst();
             Exchange exchange = Objects.requireNonNull(slot.exchange);
-            activeNanos = System.nanoTime();
+            activeNanos = clock.nanos();
             switch (Objects.requireNonNull(slot.outcome)) {
                 case Exchange.Outcome.Respond(ByteBuf frame) -> write(exchange, frame);
                 case Exchange.Outcome.Omit() -> exchange.releaseResponse();
@@ -398,7 +420,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         ChannelFuture written = writeTimeout.write(frame);
         var _ = written.addListener(result -> {
             exchange.releaseResponse();
-            activeNanos = System.nanoTime();
+            activeNanos = clock.nanos();
             if (!result.isSuccess()) {
                 kill();
             }
@@ -415,7 +437,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     // ---------------------------------------------------------------- closing
 
     private void checkDeadline() {
-        long idleMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - activeNanos);
+        long idleMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - activeNanos);
         long leftMillis =
                 port.limits().idleMillis() - (slots.isEmpty() && !writeTimeout.hasUnwrittenOutput() ? idleMillis : 0);
         if (leftMillis <= 0

@@ -46,8 +46,9 @@ public final class KafkaServer implements AutoCloseable {
                 origins,
                 new SharedBudget(limits.budgetBytes()),
                 new SharedBudget(limits.budgetBytes()),
-                new RequestCounts(table.all()));
-        WarmUp.run(shared.apis().all());
+                new RequestCounts(table.all()),
+                node.router().clock());
+        WarmUp.run(shared.apis().all(), node.router().clock());
         this.context = shared;
         this.port = new ClientPort(
                 sockets.childOption(ChannelOption.ALLOW_HALF_CLOSURE, true),
@@ -62,7 +63,8 @@ public final class KafkaServer implements AutoCloseable {
                         channel -> {
                             var _ = channel.close();
                         },
-                        () -> new FinalResponse(NEEDS_TLS)));
+                        () -> new FinalResponse(NEEDS_TLS)),
+                node.router().clock());
     }
 
     public InetSocketAddress address() {

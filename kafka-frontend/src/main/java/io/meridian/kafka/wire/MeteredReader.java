@@ -11,7 +11,12 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  * bytes can become an object of a hundred, so the size of a frame does not bound them.
  */
 final class MeteredReader extends ByteBufferAccessor {
-    /** A Fetch has seven fields for each partition. */
+    /**
+     * Limit (kafka): Fields of a request | {FIELDS_MAX}. Beyond the first {FIELDS_PER_CHARGE}, each counts
+     * {BYTES_PER_FIELD} against 1/{KafkaParts.BUDGET_HEAP_DIVISOR} of the heap | The connection is closed
+     *
+     * <p>A Fetch has seven fields for each partition.
+     */
     static final int FIELDS_MAX = 512 * 1024;
 
     private static final int FIELDS_PER_CHARGE = 2_048;

@@ -4,6 +4,7 @@ package io.meridian.kafka.wire;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.listener.ClientOrigins;
+import io.meridian.time.NodeClock;
 
 /**
  * What the connections of a Kafka port share.
@@ -18,4 +19,5 @@ record PortContext(
         ClientOrigins origins,
         SharedBudget parsed,
         SharedBudget responses,
-        RequestCounts counts) {}
+        RequestCounts counts,
+        NodeClock clock) {}

@@ -39,7 +39,7 @@ public final class RequestChannel implements Connection, AutoCloseable {
         this.actor = actor;
         this.loop = router.loopContext(executor);
         this.session = loop.open(Frontend.REST, this);
-        this.channel = new SessionChannel(session, loop, commandBytesMax);
+        this.channel = new SessionChannel(session, loop, commandBytesMax, router.clock());
         this.deadline = executor.schedule(this::end, LIFETIME_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -44,7 +44,10 @@ final class SaslLogin {
     /** The newest version of each request. */
     static final Map<ApiKeys, Integer> VERSIONS = Map.of(ApiKeys.SASL_HANDSHAKE, 1, ApiKeys.SASL_AUTHENTICATE, 2);
 
-    /** The largest frame of a login, and of a client without access. */
+    /**
+     * Limit (topics): Request frame | {limits.request-bytes}; {FRAME_BYTES_MAX} for a login, and without access to a
+     * database | The connection is closed after the earlier responses
+     */
     static final int FRAME_BYTES_MAX = 16 * 1024;
 
     private final PortContext port;

@@ -11,6 +11,7 @@ import io.meridian.router.RouterSession;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RouterErrors;
+import io.meridian.time.NodeClock;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ final class SessionChannel implements CommandChannel {
     /** The longest pause that a client is asked for, and the one after a refusal by a quota. */
     private static final int THROTTLE_MILLIS_MAX = 1_000;
 
+    private final NodeClock clock;
     private final RouterSession session;
     private final LoopContext loop;
     private final int commandBytesMax;
@@ -75,7 +77,8 @@ final class SessionChannel implements CommandChannel {
         }
     }
 
-    SessionChannel(RouterSession session, LoopContext loop, int commandBytesMax) {
+    SessionChannel(RouterSession session, LoopContext loop, int commandBytesMax, NodeClock clock) {
+        this.clock = clock;
         this.session = session;
         this.loop = loop;
         this.commandBytesMax = commandBytesMax;
@@ -144,12 +147,12 @@ final class SessionChannel implements CommandChannel {
         if (!session.executeInternal(offer.line, offer)) {
             unanswered.remove(offer);
             if (throttledNanos == null && session.isThrottled()) {
-                throttledNanos = System.nanoTime();
+                throttledNanos = clock.nanos();
             }
             return false;
         }
         if (throttledNanos != null) {
-            throttleMillis.addAndGet(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - throttledNanos));
+            throttleMillis.addAndGet(TimeUnit.NANOSECONDS.toMillis(clock.nanos() - throttledNanos));
             throttledNanos = null;
         }
         return true;

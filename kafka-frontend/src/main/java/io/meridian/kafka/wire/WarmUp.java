@@ -3,6 +3,7 @@ package io.meridian.kafka.wire;
 
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.group.shard.Shards;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -15,7 +16,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 final class WarmUp {
     private WarmUp() {}
 
-    static void run(List<KafkaApi> apis) {
+    static void run(List<KafkaApi> apis, NodeClock clock) {
         for (KafkaApi api : apis) {
             short version = (short) api.maxVersion();
             var _ = RequestHeader.parse(RequestUtils.serialize(
@@ -28,6 +29,6 @@ final class WarmUp {
             var _ = response.size(new ObjectSerializationCache(), version);
         }
         var _ = Responses.wrap(new ApiVersionsResponseData(), (short) 0).errorCounts();
-        Shards.warmUp();
+        Shards.warmUp(clock);
     }
 }

@@ -7,7 +7,6 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
-import io.meridian.engine.testing.Suite;
 import io.meridian.engine.topic.OpenTransactions;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
 import io.meridian.engine.topic.model.Partition;
@@ -15,6 +14,7 @@ import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicTotals;
 import io.meridian.kafka.compaction.TestPartition.Item;
 import io.meridian.kafka.record.Batches;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,6 +29,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -55,6 +56,7 @@ final class CompactionModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("scaled")
     void theLatestValueOfEachKeyAlwaysSurvivesAtItsOffset(long seed) {
         random.setSeed(seed);
         partition.yields = () -> random.nextInt(12) == 0;

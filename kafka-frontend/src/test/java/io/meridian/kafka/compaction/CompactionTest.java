@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.topic.TestTopics;
-import io.meridian.engine.keyspace.GroupTopics;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.admin.AdminOperations.ConfigureTopic;
 import io.meridian.engine.topic.admin.AdminOperations.CreateTopic;

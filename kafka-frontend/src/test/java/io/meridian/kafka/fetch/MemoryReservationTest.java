@@ -4,12 +4,13 @@ package io.meridian.kafka.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.router.budget.SharedBudget;
+import io.meridian.time.NodeClock;
 import org.junit.jupiter.api.Test;
 
 final class MemoryReservationTest {
     private final SharedBudget budget = new SharedBudget(800);
-    private final MemoryReservation first = new MemoryReservation(budget, 0, 0);
-    private final MemoryReservation second = new MemoryReservation(budget, 0, 0);
+    private final MemoryReservation first = new MemoryReservation(budget, 0, 0, NodeClock.ofSystem());
+    private final MemoryReservation second = new MemoryReservation(budget, 0, 0, NodeClock.ofSystem());
 
     @Test
     void aFetchGetsAtMostAnEighthAndNothingOfAFullBudget() {
@@ -39,8 +40,9 @@ final class MemoryReservationTest {
     @Test
     void aWaitEndsWhenThereIsRoomOrTheClientIsGone() {
         assertThat(first.tryReserveAll(800)).isTrue();
-        MemoryReservation abandoned = new MemoryReservation(budget, 0, 3_600_000, () -> false);
-        MemoryReservation patient = new MemoryReservation(budget, 0, 3_600_000, () -> first.resize(0));
+        MemoryReservation abandoned = new MemoryReservation(budget, 0, 3_600_000, () -> false, NodeClock.ofSystem());
+        MemoryReservation patient =
+                new MemoryReservation(budget, 0, 3_600_000, () -> first.resize(0), NodeClock.ofSystem());
 
         assertThat(abandoned.reserve(10)).isZero();
         assertThat(patient.reserve(10)).isEqualTo(10);

@@ -34,7 +34,11 @@ public final class EventStream {
     private static final String NO_BUFFER = "BUSY too many large events on this node are waiting to be read; reconnect";
 
     /**
-     * Even if all other streams of an HTTP/2 connection have a chunk pending, one response still fits into the
+     * Limit (http): Unread stream entries of a client | {CHUNK_BYTES * 2} plus one entry; {CHUNK_BYTES} while an event
+     * loop's clients have {OpenEventStreams.TOTAL_QUEUED_BYTES_MAX} unread | Reading pauses. A longer entry waits until
+     * the other clients have read theirs or are disconnected
+     *
+     * <p>Even if all other streams of an HTTP/2 connection have a chunk pending, one response still fits into the
      * connection's budget.
      */
     private static final int CHUNK_BYTES = 8 * 1024;

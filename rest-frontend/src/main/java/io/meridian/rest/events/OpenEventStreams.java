@@ -22,12 +22,20 @@ public final class OpenEventStreams {
     /** How many keep-alive comments are sent before yielding to other clients. */
     private static final int KEEP_ALIVES_PER_ITERATION = 100;
 
-    /** The limit on the events queued for one client. */
+    /**
+     * Limit (http): Unread messages of a subscription | {QUEUED_BYTES_MAX}; {REDUCED_BYTES_MAX} while an event loop's
+     * clients have {TOTAL_QUEUED_BYTES_MAX} unread | They are dropped, and a final event says so
+     */
     private static final long QUEUED_BYTES_MAX = 8L << 20;
 
     /** Once this much is queued for all clients together, each client is limited to REDUCED_BYTES_MAX. */
     private static final long TOTAL_QUEUED_BYTES_MAX = 64L << 20;
 
+    /**
+     * Limit (http): GraphQL events above {REDUCED_BYTES_MAX}, while an event loop has {TOTAL_QUEUED_BYTES_MAX} of
+     * unread events | Sent only if the encoded event can be shared with the previous subscriber, who selected the same
+     * fields | The subscription ends with {@code BUSY}
+     */
     private static final long REDUCED_BYTES_MAX = 256L << 10;
 
     private static final Reply.Failure STOPPING = FailureKind.CLUSTERDOWN.failure("this node is stopping");

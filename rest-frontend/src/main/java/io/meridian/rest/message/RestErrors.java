@@ -16,7 +16,7 @@ public final class RestErrors {
             "the database's tokens, users or allow-list changed during the request: send it again");
 
     public static final String QUEUE_UNAUTHORIZED =
-            "WRONGPASS invalid or missing auth token. Send a token of the database as 'Authorization: Bearer TOKEN'; see docs/queue.md of Meridian";
+            "WRONGPASS invalid or missing auth token. Send a token of the database as 'Authorization: Bearer TOKEN'; see docs/guides/queue.md of Meridian";
     /** It does not quote the right id, which is a secret from those who have only a public token. */
     public static final String WRONG_USER_ID = "WRONGPASS the token names another database than the one it opens: its"
             + " UserID must be the database_id of a managed database, or the name or queue.user-id of a configured one";
@@ -31,8 +31,14 @@ public final class RestErrors {
     public static final String EMPTY_PIPELINE_COMMAND = "ERR empty pipeline command";
     public static final String EMPTY_PIPELINE = "ERR empty pipeline request";
     public static final String NOT_AN_ARRAY = "ERR failed to parse command: expected a JSON array or command text";
+    /**
+     * Upstash's form of {@link Errors#TOO_MANY_CLIENTS}.
+     *
+     * @apiNote The node or the database has reached its limit of connections. Retry later.
+     */
     public static final Reply.Failure TOO_MANY_CONNECTIONS =
             new Reply.Failure("ERR max concurrent connections exceeded");
+
     public static final String NEEDS_TLS = "ERR this port requires TLS: use https://";
     private static final String UNSENT = "too many large responses on this node are waiting for clients to read them";
     public static final Reply.Failure TOO_MUCH_UNSENT = FailureKind.BUSY.failure(UNSENT);
@@ -47,9 +53,15 @@ public final class RestErrors {
     public static final Reply.Failure BLOCKED_TOO_LONG =
             FailureKind.BUSY.failure("not run: the request was blocked too long and others need its buffer memory");
     public static final String UNENCODABLE = "ERR the reply cannot be encoded";
+    /**
+     * The error for a write whose reply cannot be sent.
+     *
+     * @apiNote An internal error of the REST API, which has status 500.
+     */
     public static final String UNENCODABLE_APPLIED = FailureKind.UNKNOWN
             .failure("the reply cannot be encoded; the request may have been applied")
             .line();
+
     public static final String NOT_A_PIPELINE =
             "ERR failed to parse pipeline request: expected a JSON array of JSON arrays";
 
@@ -168,8 +180,8 @@ public final class RestErrors {
         }
         String name = detail.substring(0, end);
         String hint = KAFKA_ROOTS.contains(name)
-                ? "The Kafka REST API needs HTTP Basic authentication; see docs/kafka-rest.md"
-                : "See docs/compatibility.md";
+                ? "The Kafka REST API needs HTTP Basic authentication; see docs/guides/kafka.md"
+                : "See docs/reference/commands.md";
         return new Reply.Failure("ERR Command is not available: '" + name + "'. " + hint + " of Meridian for details");
     }
 

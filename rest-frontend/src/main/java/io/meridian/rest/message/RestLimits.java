@@ -6,6 +6,13 @@ import java.util.function.IntSupplier;
 /**
  * The limits for HTTP clients.
  *
+ * <p>Limit (clients): HTTP request: body | {limits.http-body-bytes} | 413
+ *
+ * <p>Limit (clients): HTTP request: commands of a pipeline | {limits.pipeline-commands} | The pipeline does not run
+ *
+ * <p>Limit (clients): HTTP request: blocking time | {timeouts.request} in total | The commands return as if they had
+ * timed out
+ *
  * @param requestBytesMax the total size of one command's arguments
  * @param replyBytesMax the size of one command's reply
  * @param bodyBytesMax the size of a request body, and separately the total size of its replies

@@ -4,10 +4,10 @@ package io.meridian.rest.parse;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.http.JsonLimits;
 import io.meridian.http.RequestTarget;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the commands in a request's path, body and query. Thread-safe. */
 public final class RequestParser {
+    private static final int DEPTH_MAX = 8;
+
     private static final String TOKEN_PARAMETER = "_token=";
     private static final Pattern SOURCE = Pattern.compile("\\[Source: [^;\\]]*; ");
     private static final String JSON_WHITESPACE = " \t\r\n";
@@ -45,12 +47,16 @@ public final class RequestParser {
     public RequestParser(RestLimits limits, CommandTable table) {
         this.limits = limits;
         this.table = table;
-        this.json = JsonFactory.builder()
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(8)
-                        .maxStringLength(limits.bodyBytesMax())
-                        .maxNumberLength(1000)
-                        .build())
+        JsonLimits jsonLimits = new JsonLimits(
+                DEPTH_MAX,
+                limits.bodyBytesMax(),
+                JsonLimits.NAME_CHARS_DEFAULT,
+                JsonLimits.NUMBER_CHARS_DEFAULT,
+                JsonLimits.UNLIMITED);
+        // Only with its table of names does Jackson parse UTF-8 directly. Commands have no field names to fill it.
+        this.json = jsonLimits
+                .factory()
+                .enable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .build();
         this.isBase64 = false;
     }

@@ -32,7 +32,12 @@ final class MessageSignature {
     static final String INPUT = "signature-input";
     static final String SIGNATURE = "signature";
 
-    /** Bounds the work that an unauthenticated client can cause. Enough for about 50 covered headers. */
+    /**
+     * Limit (clients): HTTP request: {@code Signature}, {@code Signature-Input} and {@code Content-Digest} |
+     * {FIELD_CHARS_MAX} characters each | 401
+     *
+     * <p>Bounds the work that an unauthenticated client can cause. Enough for about 50 covered headers.
+     */
     private static final int FIELD_CHARS_MAX = 2_048;
 
     private static final Pattern COMPONENT = Pattern.compile("@?[a-z0-9!#$%&'*+.^_`|~-]{1,64}");

@@ -29,7 +29,12 @@ import org.slf4j.LoggerFactory;
 
 /** The last connection-level handler of an HTTP/2 connection. Each stream is a child channel for one request. */
 public final class Http2Connection extends ChannelInboundHandlerAdapter {
-    /** The limit on concurrent requests. RFC 9113 §6.5.2 recommends at least 100. */
+    /**
+     * Limit (clients): HTTP/2 connection: concurrent requests | {STREAMS_MAX}; bodies of {@code limits.http-body-bytes}
+     * in total | The stream is refused, or gets 429
+     *
+     * <p>RFC 9113 §6.5.2 recommends at least 100.
+     */
     public static final int STREAMS_MAX = 100;
 
     /** The connection is closed if the client leaves more than this many PING and SETTINGS acknowledgements unread. */

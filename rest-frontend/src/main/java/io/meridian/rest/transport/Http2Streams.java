@@ -13,12 +13,19 @@ import java.util.List;
  * session token.
  *
  * <p>Confined to the event loop.
+ *
+ * <p>Limit (http): Queued replies of an HTTP/2 connection | {limits.http-body-bytes}, plus the replies of running
+ * writes | Reads get 429
  */
 final class Http2Streams implements Timeouts.Streams {
     /** The size charged for the head of a pending response. Most heads are smaller. */
     static final int HEAD_BYTES = 512;
 
-    /** No further response is built while this many bytes, over all streams, are waiting for the client. */
+    /**
+     * Limit (http): Unread responses of an HTTP/2 connection | {UNSENT_BYTES_MAX} plus one response;
+     * {UNAUTHENTICATED_UNSENT_BYTES_MAX} if unauthenticated | No further request starts; replies of running ones are
+     * queued
+     */
     private static final long UNSENT_BYTES_MAX = 1024 * 1024;
 
     /** The same limit for unauthenticated requests. With one more response, the total stays below 64 KiB. */

@@ -26,7 +26,7 @@ public final class Timeouts extends ChannelDuplexHandler {
     /** Enough for the largest allowed body at about 1 MB/s. */
     private static final long BODY_MILLIS_MAX = 60_000;
 
-    /** A client that reads nothing of its pending responses for this long is considered dead. */
+    /** Limit (http): Time without reading a pending response | {UNREAD_MILLIS_MAX} | The client is disconnected */
     private static final long UNREAD_MILLIS_MAX = 60_000;
 
     private static final int CHECKS_PER_TIMEOUT = 4;

@@ -37,7 +37,12 @@ final class AdminEndpoints {
     static final ErrorFormat ERRORS = ErrorFormat.TEXT;
 
     private static final int SCRAPES_MAX = 4;
+    /**
+     * Limit (diagnostics): Admin operations that run at once, per node | {OPERATIONS_MAX} read-only ones, and as many
+     * others | 503
+     */
     private static final int OPERATIONS_MAX = 4;
+
     private static final String JSON_TYPE = "application/json";
     /** No endpoint uses a body, but a client may send a short one. */
     private static final int BODY_BYTES_MAX = 1_024;
@@ -182,14 +187,7 @@ final class AdminEndpoints {
             throw broken;
         }
         audit.recordOutcome(action, outcome.state());
-        HttpResponseStatus status =
-                switch (outcome.state()) {
-                    case REFUSED -> HttpResponseStatus.CONFLICT;
-                    case UNDER_WAY -> HttpResponseStatus.ACCEPTED;
-                    case DONE -> HttpResponseStatus.OK;
-                    case INCOMPLETE -> HttpResponseStatus.FAILED_DEPENDENCY;
-                    case FAILED -> HttpResponseStatus.UNPROCESSABLE_ENTITY;
-                };
+        HttpResponseStatus status = HttpResponseStatus.valueOf(outcome.state().httpStatus());
         Map<String, String> headers = outcome.total() == 0
                 ? Map.of()
                 : Map.of(Outcome.PROGRESS_HEADER, outcome.done() + "/" + outcome.total());

@@ -18,7 +18,12 @@ import java.util.function.Supplier;
  */
 public final class AdminServer implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 64;
-    /** The idle timeout, which is longer than a typical scrape interval. */
+    /**
+     * Limit (diagnostics): Admin client: unread responses | One | Its socket is not read, and it is disconnected after
+     * {TIMEOUT} to {TIMEOUT * 2} without progress
+     *
+     * <p>The idle timeout, which is longer than a typical scrape interval.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
     private final HttpListener listener;

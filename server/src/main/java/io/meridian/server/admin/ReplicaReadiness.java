@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.node;
+package io.meridian.server.admin;
 
 import io.meridian.metadata.Group;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
-import io.meridian.server.admin.Health;
 import io.meridian.store.common.ReplicaStatus;
 import io.meridian.store.common.ReplicaStatus.Role;
 import java.time.Duration;
@@ -26,20 +25,20 @@ import java.util.function.Supplier;
  * @param nanosSinceStart the node's uptime
  * @param otherProblem any other reason why the node cannot serve the group's keys
  */
-record ReplicaReadiness(
+public record ReplicaReadiness(
         BooleanSupplier isNeeded,
         BooleanSupplier reachesVoter,
         Supplier<ReplicaStatus> replica,
         LongSupplier nanosSinceStart,
         Health.Check otherProblem)
         implements Health.Check {
-    static final Duration REMOTE_TIMEOUT = Duration.ofMinutes(1);
+    public static final Duration REMOTE_TIMEOUT = Duration.ofMinutes(1);
 
     /** How long a learner without a leader still waits: its leader may be starting at the same time. */
-    static final Duration OFFLINE_WAIT = Duration.ofSeconds(10);
+    public static final Duration OFFLINE_WAIT = Duration.ofSeconds(10);
 
     /** Whether a node waits for its replica of a group without a time limit. */
-    static boolean isNeeded(Group group, NodeId node, RegionId region) {
+    public static boolean isNeeded(Group group, NodeId node, RegionId region) {
         return group.isVoter(node) || group.home().equals(region);
     }
 

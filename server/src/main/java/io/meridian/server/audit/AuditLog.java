@@ -7,6 +7,7 @@ import io.meridian.control.doctor.RecentAudit;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.store.files.FileErrors;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -29,9 +30,16 @@ public final class AuditLog implements Audit, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     private static final long FILE_BYTES_MAX = 16L << 20;
     private static final int WAITING_MAX = 4_096;
+    /**
+     * Limit (diagnostics): Audit log | In {PERIOD}, {AuditRateLimiter.DUPLICATES_MAX} identical lines and
+     * {AuditRateLimiter.LINES_MAX} per source; {WAITING_MAX} queued; {AuditFile.OLDER_MAX + 1} files of
+     * {FILE_BYTES_MAX} | Events are only counted; the oldest file is deleted
+     */
     private static final Duration PERIOD = Duration.ofMinutes(1);
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    private final NodeClock clock;
     private final String node;
     private final Optional<AuditFile> file;
     private final long periodNanos;
@@ -56,16 +64,17 @@ public final class AuditLog implements Audit, AutoCloseable {
     private record Line(long epochMillis, AuditEvent event, long more) {}
 
     /** @param file empty to write to the node's log */
-    public AuditLog(String node, Optional<Path> file) {
-        this(node, file.map(path -> new AuditFile(path, FILE_BYTES_MAX)), PERIOD);
+    public AuditLog(String node, Optional<Path> file, NodeClock clock) {
+        this(node, file.map(path -> new AuditFile(path, FILE_BYTES_MAX)), PERIOD, clock);
     }
 
-    AuditLog(String node, Optional<AuditFile> file, Duration period) {
+    AuditLog(String node, Optional<AuditFile> file, Duration period, NodeClock clock) {
+        this.clock = clock;
         this.node = node;
         this.file = file;
         this.recent = new RecentAudit(node);
         this.periodNanos = period.toNanos();
-        this.periodEndNanos = System.nanoTime() + periodNanos;
+        this.periodEndNanos = clock.nanos() + periodNanos;
     }
 
     /** Starts the writer; throws if the file cannot be written. */
@@ -79,7 +88,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     @Override
     public synchronized void record(AuditEvent event) {
         if (limiter.admit(event, waiting.size() < WAITING_MAX)) {
-            add(new Line(System.currentTimeMillis(), event, 0));
+            add(new Line(clock.wallMillis(), event, 0));
             notifyAll();
         }
     }
@@ -107,10 +116,10 @@ public final class AuditLog implements Audit, AutoCloseable {
     /** Waits for lines; returns none once the log is closed and drained. */
     private synchronized List<Line> next() throws InterruptedException {
         while (true) {
-            long now = System.nanoTime();
+            long now = clock.nanos();
             if (isClosed || now - periodEndNanos >= 0) {
                 periodEndNanos = now + periodNanos;
-                long millis = System.currentTimeMillis();
+                long millis = clock.wallMillis();
                 limiter.endPeriod().forEach((event, more) -> add(new Line(millis, event, more)));
             }
             if (isClosed || !waiting.isEmpty()) {

@@ -8,6 +8,7 @@ import io.meridian.server.config.NodeConfig;
 import io.meridian.server.node.NodeDirectory;
 import io.meridian.server.node.StartException;
 import io.meridian.store.backup.RestorePoint;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +86,12 @@ final class BackupCommands {
             ProgressLine progress = ProgressLine.of(spec.commandLine(), asJson);
             try {
                 return BackupReader.with(
-                        config.control(), config.backup(), Optional.ofNullable(cluster), progress::show, work);
+                        config.control(),
+                        config.backup(),
+                        Optional.ofNullable(cluster),
+                        progress::show,
+                        work,
+                        NodeClock.ofSystem());
             } finally {
                 progress.clear();
             }

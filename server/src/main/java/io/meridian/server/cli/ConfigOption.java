@@ -25,7 +25,7 @@ public final class ConfigOption {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:MERIDIAN_CONFIG}",
-            description = "The configuration file; see docs/configuration.md. MERIDIAN_* variables override its "
+            description = "The configuration file; see docs/reference/settings.md. MERIDIAN_* variables override its "
                     + "settings. Defaults to MERIDIAN_CONFIG.")
     private @Nullable Path file;
 

@@ -26,7 +26,8 @@ final class DatabaseFlags {
             names = "--read-regions",
             paramLabel = "REGION",
             split = ",",
-            description = "The other regions that get replicas, or 'none'. The rest still serve it, more slowly.")
+            description = "The other regions that get replicas, or 'none' (default for create). Without any, it "
+                    + "cannot be failed over, and is lost with its home region. The rest still serve it, more slowly.")
     private @Nullable List<String> readRegions;
 
     @Option(names = "--plan", paramLabel = "PLAN", description = "A named set of limits, such as free or fixed_1gb.")
@@ -39,7 +40,10 @@ final class DatabaseFlags {
                     + "connections=50, commands-per-second=1000, sleep-after=5m. May be repeated.")
     private Map<String, String> limits = new LinkedHashMap<>();
 
-    @Option(names = "--eviction", negatable = true, description = "Evicts keys at the memory limit.")
+    @Option(
+            names = "--eviction",
+            negatable = true,
+            description = "Evicts keys at the memory limit, by allkeys-lru. Without it, writes then fail with OOM.")
     private @Nullable Boolean eviction;
 
     @Option(names = "--eviction-policy", paramLabel = "POLICY", description = "As in Redis, such as volatile-ttl.")

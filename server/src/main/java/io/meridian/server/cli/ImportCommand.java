@@ -7,6 +7,7 @@ import io.meridian.control.migration.RedisAddress;
 import io.meridian.control.migration.RedisAddress.Pems;
 import io.meridian.control.operation.Outcome;
 import io.meridian.server.node.ExitCode;
+import io.meridian.time.NodeClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class ImportCommand implements Callable<Integer> {
         Import work;
         Supplier<Outcome> run;
         try {
-            work = new Import(plan(), progress::show);
+            work = new Import(plan(), progress::show, NodeClock.ofSystem());
             run = runOf(work);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -133,13 +134,10 @@ abstract class OperationCommand implements Callable<Integer> {
     }
 
     private static Outcome.State stateOf(HttpResponse<String> answer) throws StartException {
-        return switch (answer.statusCode()) {
-            case 200 -> Outcome.State.DONE;
-            case 409 -> Outcome.State.REFUSED;
-            case 422 -> Outcome.State.FAILED;
-            case 424 -> Outcome.State.INCOMPLETE;
-            default ->
-                throw new StartException(ExitCode.UNAVAILABLE, answer.body().strip());
-        };
+        return Stream.of(Outcome.State.values())
+                .filter(state -> state.httpStatus() == answer.statusCode())
+                .findFirst()
+                .orElseThrow(() ->
+                        new StartException(ExitCode.UNAVAILABLE, answer.body().strip()));
     }
 }

@@ -47,7 +47,8 @@ final class ReplayCommand extends OperationCommand.Mutating {
             paramLabel = "REASON[,REASON]",
             description = "Also replays the writes of one --database that are held back for these reasons: "
                     + "before-barrier, after-barrier, other-restore, rotated, revoked, moved, interrupted, "
-                    + "after-pending, before-replayed, transaction, replayed-elsewhere.")
+                    + "after-pending, before-replayed, transaction, replayed-elsewhere, unknown-outcome. "
+                    + "The last needs no --database.")
     private @Nullable String included;
 
     @Option(

@@ -186,7 +186,7 @@ final class TopologyCommands {
         @Parameters(
                 index = "1..*",
                 paramLabel = "NODE=HOST:PORT",
-                description = "Its nodes, unless they have already joined.")
+                description = "Its nodes, each as NODE=HOST:PORT, unless they have already joined.")
         private List<String> nodes = new ArrayList<>();
 
         @Override
@@ -232,8 +232,18 @@ final class TopologyCommands {
             mixinStandardHelpOptions = true,
             footer = {"", FOOTER})
     static final class Failover extends HomeChange {
-        @Option(names = "--accept-loss", description = "Skips the confirmation.")
+        @Option(
+                names = "--accept-loss",
+                description = "Accepts the loss that --dry-run describes, which skips the confirmation.")
         private boolean acceptsLoss;
+
+        @Override
+        void addTo(List<Parameter> parameters) {
+            super.addTo(parameters);
+            if (acceptsLoss && !isDryRun()) {
+                parameters.add(new Parameter("accept-loss", ""));
+            }
+        }
 
         @Override
         String path() {
@@ -249,10 +259,9 @@ final class TopologyCommands {
                         return status;
                     }
                     requireConfirmation();
+                    acceptsLoss = true;
                 }
-                List<Parameter> parameters = new ArrayList<>(parameters());
-                parameters.add(new Parameter("accept-loss", ""));
-                return execute(port, parameters, false);
+                return execute(port, parameters(), false);
             }
         }
 

@@ -14,7 +14,10 @@ import picocli.CommandLine.ParameterException;
         description = "Shows versions and feature levels, whether a rollback is possible, and which nodes may be "
                 + "restarted now.",
         mixinStandardHelpOptions = true,
-        footer = {"", "Changes nothing. Exits with 69 if some nodes do not respond."})
+        footer = {
+            "",
+            "Changes nothing. Exits with 65 if --may-restart fails, and with 69 if some nodes do not " + "respond."
+        })
 final class UpgradeCommand extends OperationCommand {
     @Option(names = "--groups", description = "Shows one row per group instead of per node.")
     private boolean byGroup;
@@ -22,8 +25,7 @@ final class UpgradeCommand extends OperationCommand {
     @Option(
             names = "--may-restart",
             paramLabel = "NODE",
-            description = "Only checks whether every group keeps a majority without this node: exits with 0 if so, "
-                    + "otherwise with 65.")
+            description = "Only checks whether every group keeps a majority without this node, and fails if not.")
     private @Nullable String node;
 
     @Override

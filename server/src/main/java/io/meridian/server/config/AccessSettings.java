@@ -7,6 +7,7 @@ import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Names;
 import io.meridian.router.listener.Proxies;
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
 import java.util.Arrays;
@@ -24,6 +25,8 @@ import java.util.function.BiConsumer;
  */
 public record AccessSettings(
         Proxies resp, Proxies rest, Proxies kafka, Proxies console, Optional<String> domain, AddressList edges) {
+    static final SettingTable TABLE = new SettingTable();
+
     /** A host name has at most 253 characters, of which a database's name and its dot may take 64. */
     private static final int DOMAIN_CHARS_MAX = 189;
 
@@ -36,39 +39,40 @@ public record AccessSettings(
     private static final SettingType<Proxies.Mode> TCP_MODE =
             new SettingType<>("one of none, proxy-protocol", AccessSettings::parseTcpMode, false);
 
-    static final Setting<AddressList> ALLOWED_IPS = Setting.optional(
+    static final Setting<AddressList> ALLOWED_IPS = TABLE.optional(
             "databases.<database>.allowed-ips",
             ADDRESSES,
-            "The only addresses from which clients may use this database; see [access.md](access.md). "
+            "The only addresses from which clients may use this database; see "
+                    + "[Security](../operations/security.md#allow-lists). "
                     + "Use the same value on all nodes. If unset, every address is allowed.");
-    static final Setting<Boolean> REQUIRES_SIGNATURE = Setting.withDefault(
+    static final Setting<Boolean> REQUIRES_SIGNATURE = TABLE.withDefault(
             "databases.<database>.requires-signature",
             SettingType.BOOLEAN,
             "false",
-            "Whether REST requests must be [signed](access.md#signed-requests); bearer tokens are then "
+            "Whether REST requests must be [signed](../operations/security.md#signed-requests); bearer tokens are then "
                     + "refused over REST. Needs `management.token-key`. Use the same value on all nodes.");
-    public static final Setting<AddressList> TRUSTED = Setting.optional(
+    public static final Setting<AddressList> TRUSTED = TABLE.optional(
             "proxies.trusted",
             ADDRESSES,
-            "The proxies that may pass on their clients' addresses; see [access.md](access.md#proxies). "
+            "The proxies that may pass on their clients' addresses; see [Security](../operations/security.md#proxies). "
                     + "Any other peer counts as a client itself.");
-    public static final Setting<Proxies.Mode> RESP = Setting.withDefault(
+    public static final Setting<Proxies.Mode> RESP = TABLE.withDefault(
             "proxies.resp",
             TCP_MODE,
             "none",
             "How trusted proxies pass on addresses at `listen.resp`. With `proxy-protocol`, each of "
                     + "their connections must start with a PROXY header, version 1 or 2.");
-    public static final Setting<Proxies.Mode> REST = Setting.withDefault(
+    public static final Setting<Proxies.Mode> REST = TABLE.withDefault(
             "proxies.rest",
             HTTP_MODE,
             "none",
             "The same for `listen.rest`. Choose `x-forwarded-for` only if every trusted proxy appends "
                     + "to that header.");
     static final Setting<Proxies.Mode> KAFKA =
-            Setting.withDefault("proxies.kafka", TCP_MODE, "none", "The same for `listen.kafka`.");
+            TABLE.withDefault("proxies.kafka", TCP_MODE, "none", "The same for `listen.kafka`.");
     static final Setting<Proxies.Mode> CONSOLE =
-            Setting.withDefault("proxies.console", HTTP_MODE, "none", "The same for `listen.console`.");
-    static final Setting<String> DOMAIN = Setting.optional(
+            TABLE.withDefault("proxies.console", HTTP_MODE, "none", "The same for `listen.console`.");
+    static final Setting<String> DOMAIN = TABLE.optional(
             "management.domain",
             new SettingType<>(
                     "a domain name without a wildcard, like db.example.com", AccessSettings::parseDomain, false),
@@ -76,15 +80,11 @@ public record AccessSettings(
                     + "whose `Host` header or TLS server name is the endpoint of another database is refused. "
                     + "If unset, the token alone selects the database.");
 
-    static final Setting<AddressList> EDGES = Setting.optional(
+    static final Setting<AddressList> EDGES = TABLE.optional(
             "edges.allowed-ips",
             ADDRESSES,
-            "The only addresses from which [edge nodes](edge.md) may use this node as their origin. An edge reaches "
+            "The only addresses from which [edge nodes](../guides/edge.md) may use this node as their origin. An edge reaches "
                     + "the REST API through `listen.resp`, wherever `listen.rest` listens. If unset, every address is allowed.");
-
-    /** In documentation order. */
-    static final List<Setting<?>> ALL =
-            List.of(ALLOWED_IPS, REQUIRES_SIGNATURE, TRUSTED, RESP, REST, KAFKA, CONSOLE, DOMAIN, EDGES);
 
     static AccessSettings of(Values values) {
         AddressList trusted = values.find(TRUSTED).orElse(AddressList.EMPTY);
@@ -123,7 +123,7 @@ public record AccessSettings(
 
     /** Whether clients on other machines may reach the RESP or the Kafka port even if it listens on loopback. */
     static boolean isProxied(Values values, Setting<HostPort> port) {
-        return values.get(port.equals(KafkaSettings.LISTEN) ? KAFKA : RESP) != Proxies.Mode.NONE;
+        return values.get(port.equals(Settings.LISTEN_KAFKA) ? KAFKA : RESP) != Proxies.Mode.NONE;
     }
 
     private static Proxies.Mode parseTcpMode(String text) {

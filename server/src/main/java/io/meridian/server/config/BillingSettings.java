@@ -3,10 +3,10 @@ package io.meridian.server.config;
 
 import io.meridian.control.usage.Prices;
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
 import java.math.BigDecimal;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -16,42 +16,40 @@ import java.util.stream.Stream;
  * @param prices empty if none is set; budgets then have no effect
  */
 public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerSecond) {
+    static final SettingTable TABLE = new SettingTable();
+
     private static final SettingType<BigDecimal> PRICE = new SettingType<>(
             "a price with at most " + Prices.DECIMALS + " decimals, like 0.2", BillingSettings::parsePrice, false);
 
     private static final SettingType<String> CODE =
             new SettingType<>("a currency code of three capital letters, like EUR", BillingSettings::parseCode, false);
 
-    static final Setting<BigDecimal> REQUESTS = Setting.optional(
+    static final Setting<BigDecimal> REQUESTS = TABLE.optional(
             "billing.per-100k-requests",
             PRICE,
-            "The price of 100,000 read and write commands; see [usage.md](usage.md#prices). If any price is set, "
+            "The price of 100,000 read and write commands; see [usage.md](../guides/usage.md#prices). If any price is set, "
                     + "statements show costs, budgets are enforced, and the other prices default to 0. Use the same prices on all nodes.");
     static final Setting<BigDecimal> BANDWIDTH =
-            Setting.optional("billing.per-gib-bandwidth", PRICE, "The price of 1 GiB that clients send or receive.");
-    static final Setting<BigDecimal> STORAGE = Setting.optional(
+            TABLE.optional("billing.per-gib-bandwidth", PRICE, "The price of 1 GiB that clients send or receive.");
+    static final Setting<BigDecimal> STORAGE = TABLE.optional(
             "billing.per-gib-month",
             PRICE,
             "The price of storing 1 GiB for a calendar month, with any number of replicas.");
-    static final Setting<BigDecimal> MESSAGES = Setting.optional(
+    static final Setting<BigDecimal> MESSAGES = TABLE.optional(
             "billing.per-100k-messages", PRICE, "The price of 100,000 messages of the queue. Retries are free.");
-    static final Setting<BigDecimal> RECORDS = Setting.optional(
+    static final Setting<BigDecimal> RECORDS = TABLE.optional(
             "billing.per-100k-records", PRICE, "The price of producing or consuming 100,000 records of topics.");
-    static final Setting<BigDecimal> DISK = Setting.optional(
+    static final Setting<BigDecimal> DISK = TABLE.optional(
             "billing.per-gib-month-on-disk",
             PRICE,
             "The price of keeping 1 GiB of records for a calendar month, with any number of replicas.");
     static final Setting<String> CURRENCY =
-            Setting.withDefault("billing.currency", CODE, "USD", "The currency of prices and budgets.");
-    static final Setting<Integer> THROTTLE = Setting.withDefault(
+            TABLE.withDefault("billing.currency", CODE, "USD", "The currency of prices and budgets.");
+    static final Setting<Integer> THROTTLE = TABLE.withDefault(
             "billing.throttled-commands-per-second",
             SettingType.count(1, 1_000_000),
             "10",
             "How many commands per second this node runs for a database that has used up its monthly budget.");
-
-    /** In documentation order. */
-    static final List<Setting<?>> ALL =
-            List.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES, RECORDS, DISK, CURRENCY, THROTTLE);
 
     static BillingSettings of(Values values) {
         Prices prices = new Prices(

@@ -3,6 +3,7 @@ package io.meridian.server.config;
 
 import io.meridian.metadata.AccessToken;
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
 import io.meridian.store.files.FileErrors;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -21,6 +21,8 @@ import java.util.function.BiConsumer;
  * @param sleepAfter the idle time after which a created database without a setting of its own sleeps; zero for never
  */
 public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax, Duration sleepAfter) {
+    static final SettingTable TABLE = new SettingTable();
+
     /** Anyone who has one token can guess the key offline, so it must be as strong as a token. */
     private static final int KEY_CHARS_MIN = 32;
 
@@ -31,32 +33,29 @@ public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax, 
             CatalogSettings::parseKey,
             true);
 
-    static final Setting<AccessToken> TOKEN_KEY = Setting.optional(
+    static final Setting<AccessToken> TOKEN_KEY = TABLE.optional(
             "management.token-key",
             KEY,
             "The key from which the tokens of managed databases are derived, so that they can be shown again; see "
-                    + "[databases.md](databases.md#tokens). Use the same value on all nodes. If unset, tokens are "
-                    + "random and shown only once. The keys for [signed requests](access.md#signed-requests) are "
+                    + "[databases.md](../guides/databases.md#tokens). Use the same value on all nodes. If unset, tokens are "
+                    + "random and shown only once. The keys for [signed requests](../operations/security.md#signed-requests) are "
                     + "also derived from it.");
-    static final Setting<Path> TOKEN_KEY_FILE = Setting.optional(
+    static final Setting<Path> TOKEN_KEY_FILE = TABLE.optional(
             "management.token-key-file",
             SettingType.PATH,
             "A file that holds that key on one line. A relative path is resolved against the configuration file's folder.");
-    static final Setting<Integer> DATABASES_MAX = Setting.withDefault(
+    static final Setting<Integer> DATABASES_MAX = TABLE.withDefault(
             "management.databases-max",
             SettingType.count(0, 50_000),
             "20000",
             "This node creates no database once the cluster has this many managed ones.");
 
-    static final Setting<Duration> SLEEP_AFTER = Setting.withDefault(
+    static final Setting<Duration> SLEEP_AFTER = TABLE.withDefault(
             "sleep.after",
             LimitTypes.IDLE_TIME,
             "15m",
-            "The idle time after which a created database [leaves memory](sleep.md), unless it has a setting of its "
+            "The idle time after which a created database [leaves memory](../concepts/isolation.md), unless it has a setting of its "
                     + "own or holds more than 256 MiB.");
-
-    /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(TOKEN_KEY, TOKEN_KEY_FILE, DATABASES_MAX, SLEEP_AFTER);
 
     /** @param folder the folder against which a relative path is resolved */
     static CatalogSettings of(Values values, Path folder, BiConsumer<String, String> report) {

@@ -9,11 +9,11 @@ import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Limit;
 import io.meridian.metadata.NodeId;
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -30,65 +30,57 @@ public record KafkaSettings(
         Duration idleTimeout,
         long compactionBytesPerSecond,
         TopicPolicies policies) {
+    static final SettingTable TABLE = new SettingTable();
+
     private static final SettingType<Integer> PARTITION_COUNT = SettingType.count(1, 100_000);
     private static final SettingType<Duration> RETENTION = SettingType.duration("1s", "36500d");
     private static final SettingType<Long> MESSAGE_SIZE = SettingType.bytes("1KiB", "64MiB");
     private static final SettingType<Duration> TRANSACTION_TIME = SettingType.duration("1s", "1d");
     private static final SettingType<Long> DISK_SIZE = LimitTypes.of(Limit.TOPIC_DISK_BYTES);
 
-    static final Setting<HostPort> LISTEN = Setting.optional(
-            "listen.kafka",
-            SettingType.LISTEN_ADDRESS,
-            "The address for Kafka clients. Port 0: any free port. If unset, the node does not serve them.");
-    static final Setting<HostPort> ADVERTISED = Setting.optional(
-            "regions.<region>.kafka.<node>",
-            SettingType.PEER_ADDRESS,
-            "The node's address as advertised to Kafka clients, which learn of all nodes of the region that have one. "
-                    + "If unset, each node advertises only itself, at the address that the client connected to.");
-
-    static final Setting<Boolean> AUTO_CREATE = Setting.withDefault(
+    static final Setting<Boolean> AUTO_CREATE = TABLE.withDefault(
             "kafka.auto-create",
             SettingType.BOOLEAN,
             "true",
             "Whether a client that asks for an unknown topic creates it. Use the same `kafka` settings on all nodes; "
                     + "their limits apply to each database.");
-    static final Setting<Integer> DEFAULT_PARTITIONS = Setting.withDefault(
+    static final Setting<Integer> DEFAULT_PARTITIONS = TABLE.withDefault(
             "kafka.default-partitions",
             PARTITION_COUNT,
             "1",
             "The number of partitions of a topic whose creator names none.");
-    static final Setting<Integer> PARTITIONS = Setting.withDefault(
+    static final Setting<Integer> PARTITIONS = TABLE.withDefault(
             "kafka.partitions-max", PARTITION_COUNT, "4000", "The most partitions of all of a database's topics.");
-    static final Setting<Long> DISK_BYTES = Setting.optional(
+    static final Setting<Long> DISK_BYTES = TABLE.optional(
             "kafka.disk-bytes-max",
             DISK_SIZE,
             "The size of a configured database's records on one replica, beyond which producers are refused. If "
                     + "unset, only the disk limits it.");
-    static final Setting<Long> MANAGED_DISK_BYTES = Setting.withDefault(
+    static final Setting<Long> MANAGED_DISK_BYTES = TABLE.withDefault(
             "kafka.managed-disk-bytes-max",
             DISK_SIZE,
             "1GiB",
             "The same for each managed database that has no quota of its own or from its plan.");
-    static final Setting<Duration> DEFAULT_RETENTION = Setting.withDefault(
+    static final Setting<Duration> DEFAULT_RETENTION = TABLE.withDefault(
             "kafka.default-retention",
             RETENTION,
             "7d",
             "The `retention.ms` of a new topic whose creator names none. Existing topics keep theirs.");
-    static final Setting<Long> MESSAGE_BYTES = Setting.optional(
+    static final Setting<Long> MESSAGE_BYTES = TABLE.optional(
             "kafka.default-max-message-bytes",
             MESSAGE_SIZE,
             "The same for `max.message.bytes`. If unset, Kafka's 1048588. `limits.request-bytes` must be larger.");
-    static final Setting<Duration> TRANSACTION_TIMEOUT = Setting.withDefault(
+    static final Setting<Duration> TRANSACTION_TIMEOUT = TABLE.withDefault(
             "kafka.transaction-timeout-max",
             TRANSACTION_TIME,
             "15m",
             "The longest `transaction.timeout.ms` that a producer may ask for.");
-    static final Setting<Duration> IDLE_TIMEOUT = Setting.withDefault(
+    static final Setting<Duration> IDLE_TIMEOUT = TABLE.withDefault(
             "kafka.idle-timeout",
             SettingType.duration("1s", "1d"),
             "10m",
             "How long a Kafka connection may stay without a request before it is closed.");
-    static final Setting<Long> COMPACTION_BYTES_PER_SECOND = Setting.withDefault(
+    static final Setting<Long> COMPACTION_BYTES_PER_SECOND = TABLE.withDefault(
             "kafka.compaction-bytes-per-second",
             SettingType.bytes("1KiB", "1TiB"),
             "128MiB",
@@ -103,32 +95,12 @@ public record KafkaSettings(
     static final Setting<Long> OWN_MESSAGE_BYTES = own(MESSAGE_BYTES, MESSAGE_SIZE);
     static final Setting<Duration> OWN_TRANSACTION_TIMEOUT = own(TRANSACTION_TIMEOUT, TRANSACTION_TIME);
 
-    /** In documentation order, without the addresses. */
-    static final List<Setting<?>> ALL = List.of(
-            AUTO_CREATE,
-            DEFAULT_PARTITIONS,
-            PARTITIONS,
-            DISK_BYTES,
-            MANAGED_DISK_BYTES,
-            DEFAULT_RETENTION,
-            MESSAGE_BYTES,
-            TRANSACTION_TIMEOUT,
-            IDLE_TIMEOUT,
-            COMPACTION_BYTES_PER_SECOND,
-            OWN_AUTO_CREATE,
-            OWN_DEFAULT_PARTITIONS,
-            OWN_PARTITIONS,
-            OWN_DISK_BYTES,
-            OWN_DEFAULT_RETENTION,
-            OWN_MESSAGE_BYTES,
-            OWN_TRANSACTION_TIMEOUT);
-
     public KafkaSettings {
         addresses = Map.copyOf(addresses);
     }
 
     private static <T> Setting<T> own(Setting<T> general, SettingType<T> type) {
-        return Setting.optional(
+        return TABLE.optional(
                 "databases.<database>." + general.name(), type, "Replaces `" + general.name() + "` for this database.");
     }
 
@@ -167,7 +139,7 @@ public record KafkaSettings(
             configured.put(database, policyOf(values, database));
         }
         return new KafkaSettings(
-                values.find(LISTEN),
+                values.find(Settings.LISTEN_KAFKA),
                 addresses,
                 values.get(IDLE_TIMEOUT),
                 values.get(COMPACTION_BYTES_PER_SECOND),

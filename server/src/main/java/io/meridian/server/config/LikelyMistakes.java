@@ -39,7 +39,7 @@ final class LikelyMistakes {
                         "names " + backups
                                 + ", which is not an existing folder: no backup is taken until you create or "
                                 + "mount it"));
-        if (values.find(KafkaSettings.LISTEN).isEmpty()) {
+        if (values.find(Settings.LISTEN_KAFKA).isEmpty()) {
             ownKafkaAddressPath(values)
                     .ifPresent(path -> warn.accept(
                             path, "directs Kafka clients to this node, which has no Kafka port: set 'listen.kafka'"));
@@ -50,8 +50,8 @@ final class LikelyMistakes {
     private static Optional<String> ownKafkaAddressPath(Values values) {
         return values.find(Settings.NODE)
                 .flatMap(node -> values.keysUnder("regions").stream()
-                        .filter(region -> values.find(KafkaSettings.ADVERTISED, region, node)
-                                .isPresent())
+                        .filter(region ->
+                                values.find(Settings.REGION_KAFKA, region, node).isPresent())
                         .map(region -> "regions." + region + ".kafka." + node)
                         .findFirst())
                 .or(() -> values.find(Settings.OWN_KAFKA_ADDRESS).map(_ -> Settings.OWN_KAFKA_ADDRESS.name()));

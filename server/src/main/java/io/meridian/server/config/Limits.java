@@ -5,7 +5,14 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.server.config.schema.Values;
 
-/** The limits on what clients may send, receive and hold; in bytes unless the name says otherwise. */
+/**
+ * The limits on what clients may send, receive and hold; in bytes unless the name says otherwise.
+ *
+ * <p>Limit (commands): Key or channel name | {limits.key-bytes} | The command is refused
+ *
+ * <p>Limit (commands): Reply to one command | {limits.reply-bytes} | A read fails. A write is applied, and gets
+ * {@code UNKNOWN applied, but …}
+ */
 public record Limits(
         MemoryLimit maxMemory,
         EvictionPolicy maxMemoryPolicy,
@@ -18,11 +25,21 @@ public record Limits(
         int connections,
         long outputBytesPerConnection,
         long inputBytesPerConnection) {
-    /** The largest command that fits into a message between nodes: a 64 MiB value plus the other arguments. */
+    /**
+     * Limit (transactions): Transaction: queued commands and watched keys | {limits.http-body-bytes} up to
+     * {COMMAND_BYTES_MAX}, and the larger of 1/{HEAP_PER_TRANSACTION + MORE_PER_NODE} of the heap and
+     * {@code limits.request-bytes}. Each command and key adds {Multi.OVERHEAD_BYTES} | Refused
+     *
+     * <p>The largest command that fits into a message between nodes: a 64 MiB value plus the other arguments.
+     */
     public static final int COMMAND_BYTES_MAX = 70 << 20;
 
     static final String COMMAND_BYTES_MAX_TEXT = (COMMAND_BYTES_MAX >> 20) + "MiB";
 
+    /**
+     * Limit (waiting): Batches queued at a leader | {WAITING_BYTES_MAX}, or 1/{HEAP_PER_TRANSACTION + MORE_PER_NODE} of
+     * a smaller heap, but at least one maximal command; plus one batch | Refused as not applied, and retried
+     */
     private static final long WAITING_BYTES_MAX = 96L << 20;
 
     /** Heap needed per transaction byte: transactions of several clients are queued, encoded and forwarded at once. */

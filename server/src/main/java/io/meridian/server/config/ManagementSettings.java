@@ -8,6 +8,7 @@ import io.meridian.management.region.RegionSettings;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Suggestion;
 import io.meridian.server.config.schema.Values;
@@ -30,6 +31,8 @@ import java.util.stream.Stream;
  * @param listen empty if the node does not serve the API
  */
 public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api) {
+    static final SettingTable TABLE = new SettingTable();
+
     static final String ACCOUNTS = "management.accounts";
 
     private static final String REGIONS = "management.regions";
@@ -50,127 +53,97 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
             text -> parseOrigin("https?", text),
             false);
 
-    static final Setting<HostPort> LISTEN = Setting.optional(
-            "listen.console",
-            SettingType.LISTEN_ADDRESS,
-            "The address for the web console and the [management API](management-api.md). It serves no metrics and no cluster "
-                    + "operations, so it may be public. Port 0: any free port. If unset, the node does not serve it.");
-
-    static final Setting<AccessToken> KEY = Setting.optional(
+    static final Setting<AccessToken> KEY = TABLE.optional(
             ACCOUNTS + ".<account>.key",
             SettingType.TOKEN,
             "The account's key for the management API. An account has exactly one of `key`, `key-sha256`, "
                     + "`key-file` and `key-env`. Use the same accounts on all nodes that serve the API.");
 
-    static final Setting<AccessToken> KEY_SHA256 = Setting.optional(
+    static final Setting<AccessToken> KEY_SHA256 = TABLE.optional(
             ACCOUNTS + ".<account>.key-sha256",
             SettingType.TOKEN_SHA256,
             "The SHA-256 of that key, so that the configuration holds no secret.");
 
-    static final Setting<Path> KEY_FILE = Setting.optional(
+    static final Setting<Path> KEY_FILE = TABLE.optional(
             ACCOUNTS + ".<account>.key-file",
             SettingType.PATH,
             "A file that holds that key on one line. A relative path is resolved against the configuration "
                     + "file's folder.");
 
-    static final Setting<String> KEY_ENV = Setting.optional(
+    static final Setting<String> KEY_ENV = TABLE.optional(
             ACCOUNTS + ".<account>.key-env", SettingType.VARIABLE, "The environment variable that holds that key.");
 
-    private static final Setting<String> EMAIL = Setting.optional(
+    private static final Setting<String> EMAIL = TABLE.optional(
             ACCOUNTS + ".<account>.email",
             EMAIL_ADDRESS,
             "A second name with which the account can log in and be added to teams. No mail is sent.");
 
-    private static final Setting<Boolean> READ_ONLY = Setting.withDefault(
+    private static final Setting<Boolean> READ_ONLY = TABLE.withDefault(
             ACCOUNTS + ".<account>.read-only",
             SettingType.BOOLEAN,
             "false",
             "Whether that key may change nothing, and sees only read-only tokens.");
 
-    private static final Setting<Integer> DATABASES = Setting.withDefault(
+    private static final Setting<Integer> DATABASES = TABLE.withDefault(
             "management.per-owner.databases",
             SettingType.count(0, 50_000),
             "1000",
             "How many databases an account or a team may have. An operator may give it more.");
 
-    private static final Setting<Integer> DEDICATED = Setting.withDefault(
+    private static final Setting<Integer> DEDICATED = TABLE.withDefault(
             "management.per-owner.dedicated",
             SettingType.count(0, 1_000),
             "1",
             "How many of those may have a Raft group of their own. An operator may give it more.");
 
-    private static final Setting<Integer> REGION_SETS = Setting.withDefault(
+    private static final Setting<Integer> REGION_SETS = TABLE.withDefault(
             "management.per-owner.region-sets",
             SettingType.count(0, 256),
             "12",
             "For how many combinations of home and read regions an account, together with its teams, may have a "
-                    + "shared Raft group [added](placement.md#limits-per-account). Keep it well below "
+                    + "shared Raft group [added](../concepts/placement.md#limits-per-account). Keep it well below "
                     + "`placement.groups-max`.");
 
-    private static final Setting<Integer> TEAMS = Setting.withDefault(
+    private static final Setting<Integer> TEAMS = TABLE.withDefault(
             "management.per-owner.teams", SettingType.count(0, 1_000), "5", "How many teams an account may own.");
 
-    private static final Setting<Integer> MEMBERS = Setting.withDefault(
+    private static final Setting<Integer> MEMBERS = TABLE.withDefault(
             "management.per-owner.members", SettingType.count(1, 1_000), "100", "How many members a team may have.");
 
     // Deleting a team deletes its keys and audit entries in one transaction, which may cover 1,024 records.
-    private static final Setting<Integer> API_KEYS = Setting.withDefault(
+    private static final Setting<Integer> API_KEYS = TABLE.withDefault(
             "management.per-owner.api-keys",
             SettingType.count(0, 200),
             "50",
             "How many API keys may be created for an account or a team.");
 
-    private static final Setting<Integer> AUDIT_ENTRIES = Setting.withDefault(
+    private static final Setting<Integer> AUDIT_ENTRIES = TABLE.withDefault(
             "management.per-owner.audit-entries",
             SettingType.count(1, 500),
             "500",
             "How many changes the audit log of an account or a team keeps.");
 
-    private static final Setting<URI> REDIS_URL = Setting.optional(
+    private static final Setting<URI> REDIS_URL = TABLE.optional(
             "management.redis-url",
             REDIS_ORIGIN,
             "The address that the API gives to Redis clients, such as a load balancer's. `management.domain` "
                     + "replaces its host. If unset, it is that of the node that answers.");
 
     private static final Setting<URI> REST_URL =
-            Setting.optional("management.rest-url", HTTP_ORIGIN, "The same for REST clients.");
+            TABLE.optional("management.rest-url", HTTP_ORIGIN, "The same for REST clients.");
 
-    private static final Setting<List<String>> ALIASES = Setting.optional(
+    private static final Setting<List<String>> ALIASES = TABLE.optional(
             REGIONS + ".<region>.aliases",
             NAMES,
             "Further names of the region in the API, for clients that know only a cloud's region names.");
 
-    private static final Setting<URI> REGION_REDIS_URL = Setting.optional(
+    private static final Setting<URI> REGION_REDIS_URL = TABLE.optional(
             REGIONS + ".<region>.redis-url",
             REDIS_ORIGIN,
             "Replaces `management.redis-url` for the databases whose home is this region.");
 
     private static final Setting<URI> REGION_REST_URL =
-            Setting.optional(REGIONS + ".<region>.rest-url", HTTP_ORIGIN, "The same for `management.rest-url`.");
-
-    /** In documentation order. */
-    static final List<Setting<?>> ALL = Stream.concat(
-                    Stream.<Setting<?>>of(
-                            KEY,
-                            KEY_SHA256,
-                            KEY_FILE,
-                            KEY_ENV,
-                            EMAIL,
-                            READ_ONLY,
-                            DATABASES,
-                            DEDICATED,
-                            REGION_SETS,
-                            TEAMS,
-                            MEMBERS,
-                            API_KEYS,
-                            AUDIT_ENTRIES,
-                            REDIS_URL,
-                            REST_URL,
-                            ALIASES,
-                            REGION_REDIS_URL,
-                            REGION_REST_URL),
-                    PlanSettings.ALL.stream())
-            .toList();
+            TABLE.optional(REGIONS + ".<region>.rest-url", HTTP_ORIGIN, "The same for `management.rest-url`.");
 
     /** @param keyOf looks up an account's key by name */
     static ManagementSettings of(Values values, Function<String, AccessToken> keyOf) {
@@ -187,7 +160,8 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
                 values.get(API_KEYS),
                 values.get(AUDIT_ENTRIES));
         return new ManagementSettings(
-                values.find(LISTEN), new ManagementConfig(accounts, limits, PlanSettings.of(values), regions(values)));
+                values.find(Settings.LISTEN_CONSOLE),
+                new ManagementConfig(accounts, limits, PlanSettings.of(values), regions(values)));
     }
 
     private static RegionSettings regions(Values values) {
@@ -230,8 +204,11 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
                 }
             }
         }
-        if (values.find(LISTEN).isEmpty() && !values.keysUnder(ACCOUNTS).isEmpty()) {
-            warn.accept(ACCOUNTS, "cannot log in at this node, because '" + LISTEN.name() + "' is not set");
+        if (values.find(Settings.LISTEN_CONSOLE).isEmpty()
+                && !values.keysUnder(ACCOUNTS).isEmpty()) {
+            warn.accept(
+                    ACCOUNTS,
+                    "cannot log in at this node, because '" + Settings.LISTEN_CONSOLE.name() + "' is not set");
         }
         PlanSettings.check(values, report);
     }

@@ -91,7 +91,7 @@ final class NodeConfigBuilder {
             for (String node : nodesOf(region)) {
                 Set<String> hosts = ofNodes.computeIfAbsent(node, _ -> new LinkedHashSet<>());
                 for (Setting<HostPort> where :
-                        List.of(Settings.REGION_NODE, Settings.REGION_RESP, KafkaSettings.ADVERTISED)) {
+                        List.of(Settings.REGION_NODE, Settings.REGION_RESP, Settings.REGION_KAFKA)) {
                     values.find(where, region, node).ifPresent(address -> hosts.add(address.host()));
                 }
             }
@@ -218,10 +218,10 @@ final class NodeConfigBuilder {
         for (Setting<HostPort> setting : List.of(
                 Settings.LISTEN_RESP,
                 Settings.LISTEN_REST,
-                KafkaSettings.LISTEN,
+                Settings.LISTEN_KAFKA,
                 Settings.LISTEN_PEER,
                 Settings.LISTEN_ADMIN,
-                ManagementSettings.LISTEN)) {
+                Settings.LISTEN_CONSOLE)) {
             // listen.peer defaults to the node's address under regions.
             values.find(setting)
                     .or(() -> ownAddress()
@@ -299,7 +299,7 @@ final class NodeConfigBuilder {
         boolean mayOffer = hasTls() && !values.get(Settings.PROTECTED_MODE);
         List<String> plain = new ArrayList<>();
         if (!mayOffer && !(hasTls() && values.get(Settings.TLS_CLIENTS) == TlsSettings.ForClients.REQUIRED)) {
-            Stream.of(Settings.LISTEN_RESP, Settings.LISTEN_REST, KafkaSettings.LISTEN, ManagementSettings.LISTEN)
+            Stream.of(Settings.LISTEN_RESP, Settings.LISTEN_REST, Settings.LISTEN_KAFKA, Settings.LISTEN_CONSOLE)
                     .filter(port -> !values.find(port)
                             .map(NodeConfigBuilder::isLoopback)
                             .orElse(true))
@@ -378,7 +378,7 @@ final class NodeConfigBuilder {
                     "'" + anonymous.get() + "' is not one of the databases"
                             + Suggestion.nearest(anonymous.get(), databases));
         } else if (anonymous.isPresent()) {
-            for (Setting<HostPort> port : List.of(Settings.LISTEN_RESP, KafkaSettings.LISTEN)) {
+            for (Setting<HostPort> port : List.of(Settings.LISTEN_RESP, Settings.LISTEN_KAFKA)) {
                 values.find(port)
                         .filter(at -> !isLoopback(at) || AccessSettings.isProxied(values, port))
                         .ifPresent(at -> exposed(
@@ -460,7 +460,7 @@ final class NodeConfigBuilder {
     }
 
     private Map<NodeId, HostPort> kafkaAddresses(NodeId self) {
-        Map<NodeId, HostPort> addresses = advertised(KafkaSettings.ADVERTISED);
+        Map<NodeId, HostPort> addresses = advertised(Settings.REGION_KAFKA);
         values.find(Settings.OWN_KAFKA_ADDRESS).ifPresent(own -> addresses.putIfAbsent(self, own));
         return addresses;
     }

@@ -2,27 +2,26 @@
 package io.meridian.server.config;
 
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
 import java.time.Duration;
-import java.util.List;
 
 /** The settings for the groups that are added for managed databases. */
 public record PlacementSettings(int groupsMax, Duration emptyGroupTimeout) {
-    static final Setting<Integer> GROUPS_MAX = Setting.withDefault(
+    static final SettingTable TABLE = new SettingTable();
+
+    static final Setting<Integer> GROUPS_MAX = TABLE.withDefault(
             "placement.groups-max",
             SettingType.count(0, 1_024),
             "32",
             "How many Raft groups may be added on demand, for read regions and for dedicated databases; see "
-                    + "[placement.md](placement.md). Use the same value on all nodes.");
-    static final Setting<Duration> EMPTY_GROUP_TIMEOUT = Setting.withDefault(
+                    + "[placement.md](../concepts/placement.md). Use the same value on all nodes.");
+    static final Setting<Duration> EMPTY_GROUP_TIMEOUT = TABLE.withDefault(
             "placement.empty-group-timeout",
             SettingType.duration("1s", "24h"),
             "1m",
             "How long a shared group that was added on demand stays without a database before it is removed.");
-
-    /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(GROUPS_MAX, EMPTY_GROUP_TIMEOUT);
 
     static PlacementSettings of(Values values) {
         return new PlacementSettings(values.get(GROUPS_MAX), values.get(EMPTY_GROUP_TIMEOUT));

@@ -6,6 +6,7 @@ import io.meridian.management.plan.Plans;
 import io.meridian.metadata.Limit;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
 import java.util.LinkedHashMap;
@@ -14,19 +15,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The settings that define plans, or change the built-in ones. */
 public final class PlanSettings {
+    static final SettingTable TABLE = new SettingTable();
+
     private static final String PLANS = "management.plans";
 
-    private static final Setting<String> DEFAULT = Setting.withDefault(
+    private static final Setting<String> DEFAULT = TABLE.withDefault(
             "management.default-plan",
             SettingType.USER_NAME,
             "payg",
-            "The [plan](management-api.md#plans-and-limits) of a database whose creator names none.");
+            "The [plan](../guides/databases.md#plans-and-limits) of a database whose creator names none.");
 
-    private static final Setting<Boolean> OFFERED = Setting.withDefault(
+    private static final Setting<Boolean> OFFERED = TABLE.withDefault(
             PLANS + ".<plan>.offered",
             SettingType.BOOLEAN,
             "true",
@@ -61,11 +63,6 @@ public final class PlanSettings {
                     "topic-disk-bytes",
                     "The disk quota of its topics, in place of `kafka.managed-disk-bytes-max`."));
 
-    /** In documentation order. */
-    static final List<Setting<?>> ALL = Stream.<Setting<?>>concat(
-                    Stream.of(DEFAULT, OFFERED), LIMITS.stream().map(Row::setting))
-            .toList();
-
     private record Row(Limit limit, Setting<Long> setting) {
         String name() {
             return setting.parts().getLast();
@@ -75,7 +72,7 @@ public final class PlanSettings {
     private PlanSettings() {}
 
     private static Row row(Limit limit, String name, String doc) {
-        return new Row(limit, Setting.optional(PLANS + ".<plan>." + name, LimitTypes.of(limit), doc));
+        return new Row(limit, TABLE.optional(PLANS + ".<plan>." + name, LimitTypes.of(limit), doc));
     }
 
     /** Writes a field of the API's {@code limits} as a {@code NAME=VALUE} that {@link #parseLimit} accepts. */

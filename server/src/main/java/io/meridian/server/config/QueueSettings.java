@@ -9,6 +9,7 @@ import io.meridian.queue.common.QueuePolicies;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.destination.DestinationRules;
 import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingTable;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
 import java.nio.file.Path;
@@ -37,6 +38,8 @@ public record QueueSettings(
         Optional<Path> authorities,
         int deliveriesMax,
         List<String> sourceAddresses) {
+    static final SettingTable TABLE = new SettingTable();
+
     private static final SettingType<List<String>> RULES = SettingType.list(
             "rules separated by commas, like 10.0.0.0/8, 192.168.1.5:3000, *.svc.local",
             text -> Stream.of(text.split(","))
@@ -51,155 +54,124 @@ public record QueueSettings(
     private static final SettingType<String> ID = new SettingType<>(
             "1 to 64 letters, digits, hyphens and underscores", text -> matching("[\\w-]{1,64}", text), false);
 
-    static final Setting<Boolean> ENABLED = Setting.withDefault(
+    static final Setting<Boolean> ENABLED = TABLE.withDefault(
             "queue.enabled",
             SettingType.BOOLEAN,
             "true",
             "Whether this node serves the queue's HTTP API and commands, and delivers messages. Stored messages are kept "
                     + "either way. Use the same `queue` settings on all nodes; their limits apply to each database.");
-    static final Setting<List<String>> ALLOW = Setting.optional(
+    static final Setting<List<String>> ALLOW = TABLE.optional(
             "queue.destinations.allow",
             RULES,
             "The destinations that are not public to which every database may send: addresses, CIDR blocks and host "
                     + "names, each with an optional port or range of ports. The rule `no-public` closes public "
                     + "addresses. If unset, only public addresses are allowed.");
-    static final Setting<Path> CA_FILE = Setting.optional(
+    static final Setting<Path> CA_FILE = TABLE.optional(
             "queue.destinations.ca-file",
             SettingType.PATH,
             "A PEM file with CA certificates that deliveries trust in addition to those of the JDK. It is read when "
                     + "the node starts.");
-    static final Setting<AddressList> SOURCE_ADDRESSES = Setting.optional(
+    static final Setting<AddressList> SOURCE_ADDRESSES = TABLE.optional(
             "queue.source-addresses",
             SettingType.list(
                     "addresses or CIDR blocks separated by commas, like 203.0.113.0/28", AddressList::parse, false),
             "The addresses from which receivers see deliveries come. They are only reported, by `GET /v2/qstash/ipv4`.");
-    static final Setting<Boolean> STANDARD_WEBHOOKS = Setting.withDefault(
+    static final Setting<Boolean> STANDARD_WEBHOOKS = TABLE.withDefault(
             "queue.standard-webhooks",
             SettingType.BOOLEAN,
             "false",
             "Whether deliveries also carry the signature of Standard Webhooks.");
-    static final Setting<Boolean> FOLLOW_REDIRECTS = Setting.withDefault(
+    static final Setting<Boolean> FOLLOW_REDIRECTS = TABLE.withDefault(
             "queue.follow-redirects",
             SettingType.BOOLEAN,
             "false",
             "Whether deliveries follow the redirects 307 and 308. A message's `Upstash-Follow-Redirects` overrides it.");
-    static final Setting<Long> MESSAGE_BYTES = Setting.optional(
+    static final Setting<Long> MESSAGE_BYTES = TABLE.optional(
             "queue.message-bytes",
             SettingType.bytes("1KiB", "60MiB"),
             "The maximum size of a message's body. It must be 128KiB below `limits.request-bytes` and "
                     + "`limits.reply-bytes`, and a database's own limits lower it. Defaults to the most that fits, "
                     + "up to 10MiB.");
-    static final Setting<Duration> DELAY = Setting.withDefault(
+    static final Setting<Duration> DELAY = TABLE.withDefault(
             "queue.delay-max", SettingType.duration("1s", "3650d"), "366d", "The longest delay of a message.");
-    static final Setting<Duration> TIMEOUT = Setting.withDefault(
+    static final Setting<Duration> TIMEOUT = TABLE.withDefault(
             "queue.timeout-max",
             SettingType.duration("1s", "1d"),
             "2h",
             "The longest time, and the default time, that a destination has to answer one attempt.");
-    static final Setting<Integer> RETRIES = Setting.withDefault(
+    static final Setting<Integer> RETRIES = TABLE.withDefault(
             "queue.retries-max", SettingType.count(3, 1_000), "100", "The most retries that a message may ask for.");
-    static final Setting<Integer> DELIVERIES = Setting.withDefault(
+    static final Setting<Integer> DELIVERIES = TABLE.withDefault(
             "queue.deliveries-max",
             SettingType.count(16, 100_000),
             "4096",
             "How many deliveries of all databases may wait for an answer at once on this node. Each has a socket, so at "
                     + "most a quarter of the process's limit on open files is used.");
-    static final Setting<Integer> PARALLELISM = Setting.withDefault(
+    static final Setting<Integer> PARALLELISM = TABLE.withDefault(
             "queue.parallelism",
             SettingType.count(1, 10_000),
             "200",
             "How many deliveries of a database may wait for an answer at once.");
-    static final Setting<Integer> HOST_PARALLELISM = Setting.withDefault(
+    static final Setting<Integer> HOST_PARALLELISM = TABLE.withDefault(
             "queue.host-parallelism",
             SettingType.count(1, 10_000),
             "100",
             "How many of them may go to one host without a flow-control key, and how many may have one key that sets "
                     + "no parallelism.");
-    static final Setting<Integer> SCHEDULES = Setting.withDefault(
+    static final Setting<Integer> SCHEDULES = TABLE.withDefault(
             "queue.schedules-max", SettingType.count(0, 10_000), "1000", "The most schedules of a database.");
-    static final Setting<Integer> QUEUES = Setting.withDefault(
+    static final Setting<Integer> QUEUES = TABLE.withDefault(
             "queue.queues-max", SettingType.count(0, 1_000), "100", "The most FIFO queues of a database.");
-    static final Setting<Integer> URL_GROUPS = Setting.withDefault(
+    static final Setting<Integer> URL_GROUPS = TABLE.withDefault(
             "queue.url-groups-max", SettingType.count(0, 1_000), "100", "The most URL groups of a database.");
-    static final Setting<Integer> ENDPOINTS = Setting.withDefault(
+    static final Setting<Integer> ENDPOINTS = TABLE.withDefault(
             "queue.endpoints-max", SettingType.count(1, 1_000), "100", "The most endpoints of a URL group.");
-    static final Setting<Long> MESSAGES_PER_DAY = Setting.optional(
+    static final Setting<Long> MESSAGES_PER_DAY = TABLE.optional(
             "queue.messages-per-day",
             LimitTypes.of(Limit.MESSAGES_PER_DAY),
             "The daily (UTC) message quota of a database that has none of its own or from its plan. If unset, there is no limit.");
-    static final Setting<Long> LOG_BYTES = Setting.withDefault(
+    static final Setting<Long> LOG_BYTES = TABLE.withDefault(
             "queue.log-bytes",
             SettingType.bytes("0", "1TiB"),
             "32MiB",
             "The size of a database's finished messages and their events, beyond which the oldest are removed. At "
                     + "most an eighth of the database's memory limit is used.");
-    static final Setting<Duration> LOG_RETENTION = Setting.withDefault(
+    static final Setting<Duration> LOG_RETENTION = TABLE.withDefault(
             "queue.log-retention",
             SettingType.duration("1s", "365d"),
             "7d",
             "How long finished messages and their events are kept.");
-    static final Setting<Duration> DEAD_LETTER_RETENTION = Setting.withDefault(
+    static final Setting<Duration> DEAD_LETTER_RETENTION = TABLE.withDefault(
             "queue.dead-letter-retention", SettingType.duration("1s", "365d"), "7d", "How long dead letters are kept.");
 
-    static final Setting<List<String>> OWN_ALLOW = Setting.optional(
+    static final Setting<List<String>> OWN_ALLOW = TABLE.optional(
             "databases.<database>.queue.destinations.allow",
             RULES,
             "Replaces `queue.destinations.allow` for this database.");
-    static final Setting<Boolean> OWN_STANDARD_WEBHOOKS = Setting.optional(
+    static final Setting<Boolean> OWN_STANDARD_WEBHOOKS = TABLE.optional(
             "databases.<database>.queue.standard-webhooks",
             SettingType.BOOLEAN,
             "Replaces `queue.standard-webhooks` for this database.");
-    static final Setting<Boolean> OWN_FOLLOW_REDIRECTS = Setting.optional(
+    static final Setting<Boolean> OWN_FOLLOW_REDIRECTS = TABLE.optional(
             "databases.<database>.queue.follow-redirects",
             SettingType.BOOLEAN,
             "Replaces `queue.follow-redirects` for this database.");
-    static final Setting<Long> OWN_MESSAGES_PER_DAY = Setting.optional(
+    static final Setting<Long> OWN_MESSAGES_PER_DAY = TABLE.optional(
             "databases.<database>.queue.messages-per-day",
             LimitTypes.of(Limit.MESSAGES_PER_DAY),
             "Replaces `queue.messages-per-day` for this database.");
-    static final Setting<String> CURRENT_KEY = Setting.optional(
+    static final Setting<String> CURRENT_KEY = TABLE.optional(
             "databases.<database>.queue.current-signing-key",
             KEY,
             "The database's first signing key, for development. It has no effect once the database has keys. If "
                     + "unset, the keys are random.");
-    static final Setting<String> NEXT_KEY = Setting.optional(
+    static final Setting<String> NEXT_KEY = TABLE.optional(
             "databases.<database>.queue.next-signing-key", KEY, "The key that the first rotation makes current.");
-    static final Setting<String> USER_ID = Setting.optional(
+    static final Setting<String> USER_ID = TABLE.optional(
             "databases.<database>.queue.user-id",
             ID,
             "The `UserID` in the database's QStash tokens and webhook URLs. Defaults to its name. With a random one, "
                     + "only those who have seen a webhook URL can reach the database without a token.");
-
-    /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(
-            ENABLED,
-            ALLOW,
-            CA_FILE,
-            SOURCE_ADDRESSES,
-            STANDARD_WEBHOOKS,
-            FOLLOW_REDIRECTS,
-            MESSAGE_BYTES,
-            DELAY,
-            TIMEOUT,
-            RETRIES,
-            DELIVERIES,
-            PARALLELISM,
-            HOST_PARALLELISM,
-            SCHEDULES,
-            QUEUES,
-            URL_GROUPS,
-            ENDPOINTS,
-            MESSAGES_PER_DAY,
-            LOG_BYTES,
-            LOG_RETENTION,
-            DEAD_LETTER_RETENTION,
-            OWN_ALLOW,
-            OWN_STANDARD_WEBHOOKS,
-            OWN_FOLLOW_REDIRECTS,
-            OWN_MESSAGES_PER_DAY,
-            CURRENT_KEY,
-            NEXT_KEY,
-            USER_ID);
 
     public QueueSettings {
         configured = Map.copyOf(configured);

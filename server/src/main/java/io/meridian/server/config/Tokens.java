@@ -220,7 +220,7 @@ final class Tokens {
     /** Derives the SCRAM keys of a user's token. That is slow, so only a node with a Kafka port does it. */
     ScramKeys scramKeysOf(String database, String user) {
         String clearText = clearTexts.get(ofUser(database, user));
-        if (clearText == null || !values.has(KafkaSettings.LISTEN)) {
+        if (clearText == null || !values.has(Settings.LISTEN_KAFKA)) {
             return ScramKeys.NONE;
         }
         ScramSalts salts =

@@ -12,13 +12,13 @@ import io.meridian.server.node.StartException;
 import io.meridian.store.Replica;
 import io.meridian.store.peer.PeerAddresses;
 import io.meridian.store.peer.TransportThreads;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -207,7 +207,7 @@ public final class DemoCluster implements AutoCloseable {
                 peerThreads,
                 loops,
                 regions.size(),
-                InstantSource.system()));
+                NodeClock.ofSystem()));
         for (int i = 0; i < settings.regions().size(); i++) {
             for (int j = 0; j < settings.nodesPerRegion(); j++) {
                 DemoConfiguration node = DemoConfiguration.of(settings, i, j);

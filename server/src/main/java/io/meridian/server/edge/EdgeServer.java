@@ -11,6 +11,7 @@ import io.meridian.server.node.EventLoops;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import io.meridian.server.tls.Certificates;
+import io.meridian.time.NodeClock;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,7 +56,10 @@ public final class EdgeServer implements AutoCloseable {
         EdgeNode node = null;
         try {
             node = EdgeNode.start(
-                    config.settings(), authorities, new EdgeNode.Ports(resp, rest, loops.group(), loops.channelType()));
+                    config.settings(),
+                    authorities,
+                    new EdgeNode.Ports(resp, rest, loops.group(), loops.channelType()),
+                    NodeClock.ofSystem());
             EdgeServer server = new EdgeServer(
                     loops, node, new EdgeAdmin(config.listen().admin(), config.settings(), node, certificates));
             certificates.ifPresent(server::keepReloading);
@@ -120,8 +124,7 @@ public final class EdgeServer implements AutoCloseable {
     }
 
     private void keepReloading(Certificates certificates) {
-        var _ = reloading.scheduleWithFixedDelay(
-                () -> certificates.reload(System.currentTimeMillis()), 0, RELOAD_SECONDS, TimeUnit.SECONDS);
+        var _ = reloading.scheduleWithFixedDelay(certificates::reload, 0, RELOAD_SECONDS, TimeUnit.SECONDS);
     }
 
     public EdgeNode node() {

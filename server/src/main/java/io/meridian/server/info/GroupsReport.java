@@ -80,7 +80,7 @@ final class GroupsReport {
     /** MERIDIAN DIGEST for one database or for all; see {@code Host.digests}. */
     Response digests(OptionalInt database, Predicate<String> isShown) {
         // The deadline starts now, not when the task runs; otherwise the waits of queued callers would add up.
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        long deadlineNanos = store.clock().nanos() + TIMEOUT.toNanos();
         return new Response.Later(CompletableFuture.supplyAsync(
                 () -> new Reply.Array(replicas(isShown).stream()
                         .map(replica -> digest(replica, database, deadlineNanos))
@@ -88,9 +88,9 @@ final class GroupsReport {
                 digesting));
     }
 
-    private static Reply digest(Replica replica, OptionalInt database, long deadlineNanos) {
+    private Reply digest(Replica replica, OptionalInt database, long deadlineNanos) {
         try {
-            Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+            Duration left = Duration.ofNanos(deadlineNanos - store.clock().nanos());
             ReplicaDigest digest =
                     database.isPresent() ? replica.digest(database.getAsInt(), left) : replica.digest(left);
             return new Reply.Array(List.of(

@@ -57,7 +57,7 @@ public final class NodeHost implements Host {
         this.memory = new MemoryReport(store, figures);
         this.persistence = new PersistenceReport(store);
         this.stats =
-                new StatsReport(store::replicas, counters, () -> router.get().traffic());
+                new StatsReport(store::replicas, counters, () -> router.get().traffic(), store.clock());
         this.commands = new CommandsReport(counters);
         this.groups = new GroupsReport(store);
         this.report = new NodeReport(
@@ -71,7 +71,8 @@ public final class NodeHost implements Host {
                         groups,
                         tenant,
                         this::layoutOf,
-                        caller -> router.get().subscriptionStats(caller)));
+                        caller -> router.get().subscriptionStats(caller)),
+                store.clock());
         this.region =
                 new RegionReport(config, store, topology, group -> router.get().leaderOf(group));
     }

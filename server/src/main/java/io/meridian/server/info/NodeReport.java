@@ -6,6 +6,7 @@ import io.meridian.engine.command.Session;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.SubscriptionStats;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,9 +22,10 @@ final class NodeReport {
     /** Arguments that select all sections. In Redis, "everything" adds module sections; there are none here. */
     private static final Set<String> ALL_WORDS = Set.of("all", "everything");
 
+    private final NodeClock clock;
     private final NodeConfig config;
     private final TenantReport tenant;
-    private final long startedNanos = System.nanoTime();
+    private final long startedNanos;
     private final List<Section> sections = new ArrayList<>();
 
     /**
@@ -57,7 +59,9 @@ final class NodeReport {
             Function<Session, Layout> layouts,
             Function<Session, SubscriptionStats> listeners) {}
 
-    NodeReport(NodeConfig config, Sources from) {
+    NodeReport(NodeConfig config, Sources from, NodeClock clock) {
+        this.clock = clock;
+        this.startedNanos = clock.nanos();
         this.config = config;
         this.tenant = from.tenant();
         Function<Session, List<String>> none = _ -> List.of();
@@ -134,7 +138,7 @@ final class NodeReport {
     }
 
     private List<String> server() {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.nanos() - startedNanos);
         return List.of(
                 "redis_version:" + RedisVersion.COMPATIBLE,
                 "meridian_version:" + Version.text(),
@@ -148,7 +152,7 @@ final class NodeReport {
                 "process_supervised:no",
                 "run_id:" + config.cluster() + "/" + config.node(),
                 "tcp_port:" + config.listen().resp().port(),
-                "server_time_usec:" + TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+                "server_time_usec:" + TimeUnit.MILLISECONDS.toMicros(clock.wallMillis()),
                 "uptime_in_seconds:" + seconds,
                 "uptime_in_days:" + seconds / 86_400,
                 // Active expiry runs every 100 ms.

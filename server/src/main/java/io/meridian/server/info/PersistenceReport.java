@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PersistenceReport {
     private final Store store;
-    private final SavePoint start = new SavePoint(0, 0, nowSeconds());
+    private final SavePoint start;
     // By database.
     private final Map<Integer, SavePoint> savePoints = new ConcurrentHashMap<>();
     // Each group's snapshot count at the last sample; used only by the sampling thread.
@@ -32,10 +32,11 @@ final class PersistenceReport {
 
     PersistenceReport(Store store) {
         this.store = store;
+        this.start = new SavePoint(0, 0, nowSeconds());
     }
 
-    private static long nowSeconds() {
-        return TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+    private long nowSeconds() {
+        return TimeUnit.MILLISECONDS.toSeconds(store.clock().wallMillis());
     }
 
     /** Polls for new snapshots, several times a second; a snapshot's time is when it is first seen. */

@@ -6,6 +6,7 @@ import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.Incident;
 import io.meridian.router.stats.Traffic;
 import io.meridian.store.Replica;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +32,7 @@ final class StatsReport {
             "evicted_clients",
             "unexpected_error_replies");
 
+    private final NodeClock clock;
     private final Supplier<List<Replica>> replicas;
     private final RateSampler commands;
     private final RateSampler input;
@@ -57,7 +59,8 @@ final class StatsReport {
         }
     }
 
-    StatsReport(Supplier<List<Replica>> replicas, Counters counters, Supplier<Traffic.Sum> traffic) {
+    StatsReport(Supplier<List<Replica>> replicas, Counters counters, Supplier<Traffic.Sum> traffic, NodeClock clock) {
+        this.clock = clock;
         this.replicas = replicas;
         this.commands = new RateSampler(counters::calls);
         this.input = new RateSampler(() -> traffic.get().readBytes());
@@ -99,7 +102,7 @@ final class StatsReport {
 
     /** Samples the counters for the instantaneous rates; call it several times a second. */
     void sample() {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         commands.sample(now);
         input.sample(now);
         output.sample(now);

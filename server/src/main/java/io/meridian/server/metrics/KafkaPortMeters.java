@@ -38,7 +38,7 @@ public final class KafkaPortMeters {
     private static MetricFamily responsesOf(RequestCounts counts) {
         return new MetricFamily(
                 "meridian.kafka.responses",
-                "Responses to Kafka clients, once for each distinct error code in them.",
+                "Responses to Kafka clients, once for each distinct error code in them. NONE is success.",
                 COUNTER,
                 counts.responses().entrySet().stream()
                         .collect(Collectors.toMap(

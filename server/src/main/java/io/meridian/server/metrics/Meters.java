@@ -97,7 +97,7 @@ public final class Meters implements MetricRegistry, AutoCloseable {
         replicaGauge(
                 replica,
                 "group.stopped",
-                "1 if this replica has stopped until the node is restarted; the log says why.",
+                "1 if this replica has stopped until the node is restarted; the log says why, and /livez " + "fails.",
                 status -> status.problem().isPresent() ? 1 : 0);
         replicaGauge(
                 replica,
@@ -130,10 +130,15 @@ public final class Meters implements MetricRegistry, AutoCloseable {
         }
         // "command" is the label's earlier name. Both metrics have both, so that one can be divided by the other.
         Map<String, String> labels = Map.of("cmd", command, "command", command);
-        count("meridian.commands", "Commands executed for clients of this node.", labels, calls);
+        count(
+                "meridian.commands",
+                "Commands executed for clients of this node. Both labels hold the command's name.",
+                labels,
+                calls);
         counter(
                 "meridian.commands.duration.seconds",
-                "Execution time of commands on this node, excluding waits for other nodes or the " + "disk.",
+                "Sampled execution time of commands on this node, excluding waits for other nodes or the "
+                        + "disk. CONFIG RESETSTAT resets it.",
                 labels,
                 () -> micros.getAsLong() / 1e6);
     }

@@ -78,7 +78,8 @@ final class TenantExposition {
                 && topics.lags.isPresent();
         page.gauge(
                 "complete",
-                "1 if every node and group has contributed to these metrics, otherwise 0.",
+                "1 if every node and group has contributed to these metrics. If a group has not, its "
+                        + "metrics are absent.",
                 isComplete ? 1 : 0);
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -182,7 +183,7 @@ final class TenantExposition {
                 "topic_disk_byte_seconds",
                 "The size of the records, integrated over the current month.",
                 Map.of(labels, month.topics().diskByteSeconds().doubleValue()));
-        gauge("topics", "Topics.", now.topics());
+        gauge("topics", "The database's topics.", now.topics());
         gauge("topic_partitions", "The partitions of all topics.", now.partitions());
         gauge("topic_disk_bytes", "The size of the records in one replica.", (double) now.diskBytes());
         if (more.diskQuotaBytes > 0) {
@@ -190,7 +191,8 @@ final class TenantExposition {
         }
         more.lags.ifPresent(lags -> gauges(
                 "consumer_lag_records",
-                "The offsets that a consumer group has yet to commit.",
+                "The offsets that a consumer group has yet to commit, for the groups with the highest "
+                        + "lag. Only while the database has recent records.",
                 "consumer_group",
                 lags.entrySet().stream()
                         .collect(Collectors.toMap(
@@ -198,7 +200,10 @@ final class TenantExposition {
     }
 
     private void addCost(Database database, BigDecimal cost) {
-        gauge("cost", "The cost of the current month so far, in the cluster's currency.", cost.doubleValue());
+        gauge(
+                "cost",
+                "The cost of the current month so far, in the cluster's currency. Only with prices.",
+                cost.doubleValue());
         BudgetThrottle.budgetOf(database)
                 .ifPresent(budget ->
                         gauge("budget", "The monthly cost at which the database is throttled.", budget.doubleValue()));

@@ -27,13 +27,20 @@ import java.util.stream.Collectors;
 
 /** The route of the REST port at which a database's token opens that database's own metrics. Thread-safe. */
 public final class TenantMetrics {
+    private static final int BURST = 10;
+
     /** No command's name starts with a hyphen. */
     public static final String PATH = "/-/metrics";
 
-    /** Each scrape asks all nodes, so a database gets one per second on each node, in bursts of up to ten. */
+    /**
+     * Limit (diagnostics): Scrapes of {@code /-/metrics}, per node | One in {SCRAPE_NANOS} per database, in bursts of
+     * {BURST}; {SCRAPES_MAX} at a time | 429; 503
+     *
+     * <p>Each scrape asks all nodes.
+     */
     private static final long SCRAPE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final RateLimiter LIMITER = new RateLimiter(10 * SCRAPE_NANOS, 10 * SCRAPE_NANOS);
+    private static final RateLimiter LIMITER = new RateLimiter(BURST * SCRAPE_NANOS, BURST * SCRAPE_NANOS);
 
     /** The limit on concurrent scrapes of all databases. */
     private static final int SCRAPES_MAX = 256;
@@ -76,7 +83,7 @@ public final class TenantMetrics {
     }
 
     private CompletableFuture<Response> scrape(Access access) {
-        if (!admits(access.databaseId(), System.nanoTime())) {
+        if (!admits(access.databaseId(), router.clock().nanos())) {
             throw retryLater(HttpResponseStatus.TOO_MANY_REQUESTS, "a database's metrics can be read once per second");
         }
         if (!scrapes.tryAcquire()) {

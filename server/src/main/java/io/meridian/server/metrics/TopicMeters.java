@@ -10,6 +10,7 @@ import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.topic.GroupTopics;
 import io.meridian.engine.topic.group.ReadGroups;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.engine.topic.model.TopicTotals;
@@ -47,9 +48,9 @@ public final class TopicMeters {
     private record Applied(Map<Integer, TopicTotals> totals, long producedRecords, long producedBytes) {
         static Applied of(KeyspaceView keys) {
             return new Applied(
-                    keys.topics().totals(),
-                    keys.topics().producedRecords(),
-                    keys.topics().producedBytes());
+                    keys.part(GroupTopics.class).totals(),
+                    keys.part(GroupTopics.class).producedRecords(),
+                    keys.part(GroupTopics.class).producedBytes());
         }
     }
 
@@ -90,7 +91,7 @@ public final class TopicMeters {
                 () -> router.traffic().consumedRecords());
         meters.count(
                 "meridian.topics.consumed.bytes",
-                "The size of those records.",
+                "The size of the records sent to clients, which is compressed only for Kafka clients.",
                 Map.of(),
                 () -> router.traffic().consumedBytes());
         meters.gauge(
@@ -114,7 +115,7 @@ public final class TopicMeters {
                 () -> compactor.stats().failures());
         meters.count(
                 "meridian.compaction.freed.bytes",
-                "What the completed runs have freed on each replica.",
+                "What the completed compaction runs have freed on each replica.",
                 Map.of(),
                 () -> compactor.stats().freedBytes());
         meters.gauge(
@@ -162,8 +163,12 @@ public final class TopicMeters {
     private static List<MetricFamily> ofGroups(List<GroupRow> rows) {
         return List.of(
                 gauge("topics", "Topics of all databases.", rows, row -> row.sum(TopicTotals::topics)),
-                gauge("topics.partitions", "Their partitions.", rows, row -> row.sum(TopicTotals::partitions)),
-                gauge("topics.disk.bytes", "The size of their records.", rows, row -> row.sum(TopicTotals::diskBytes)),
+                gauge("topics.partitions", "Partitions of all topics.", rows, row -> row.sum(TopicTotals::partitions)),
+                gauge(
+                        "topics.disk.bytes",
+                        "The size of the records of all topics.",
+                        rows,
+                        row -> row.sum(TopicTotals::diskBytes)),
                 gauge(
                         "topics.full.databases",
                         "Databases that use 90 % of their disk quota or more.",
@@ -173,10 +178,14 @@ public final class TopicMeters {
                                 .count()),
                 counter(
                         "topics.produced.records",
-                        "Records that this replica has stored.",
+                        "Records that this replica has stored. A restart counts the replayed log again.",
                         rows,
                         row -> row.applied.producedRecords),
-                counter("topics.produced.bytes", "The size of their batches.", rows, row -> row.applied.producedBytes),
+                counter(
+                        "topics.produced.bytes",
+                        "The size of the batches that this replica has stored.",
+                        rows,
+                        row -> row.applied.producedBytes),
                 gauge(
                         "segments.files",
                         "Segment files of this replica.",
@@ -192,7 +201,11 @@ public final class TopicMeters {
                         "Segments that this replica has yet to repair.",
                         rows,
                         row -> row.repair.missingSegments()),
-                gauge("segments.missing.bytes", "What it lacks of them.", rows, row -> row.repair.missingBytes()),
+                gauge(
+                        "segments.missing.bytes",
+                        "The bytes of segments that this replica has yet to repair.",
+                        rows,
+                        row -> row.repair.missingBytes()),
                 gauge(
                         "segments.unavailable",
                         "Missing segments that no node has sent in several attempts.",
@@ -235,11 +248,19 @@ public final class TopicMeters {
                 });
         return List.of(
                 new MetricFamily(
-                        "meridian.database.topic.disk.bytes", "The size of a database's records.", GAUGE, disk),
-                new MetricFamily("meridian.database.topic.disk.max.bytes", "Its disk quota.", GAUGE, quotas),
+                        "meridian.database.topic.disk.bytes",
+                        "The size of a database's records, including compaction's copy.",
+                        GAUGE,
+                        disk),
+                new MetricFamily(
+                        "meridian.database.topic.disk.max.bytes",
+                        "The disk quota of a database's topics, if it has one.",
+                        GAUGE,
+                        quotas),
                 new MetricFamily(
                         "meridian.database.consumer.lag.records",
-                        "The lag of its slowest consumer group.",
+                        "The lag of a database's slowest consumer group. Only on the leader, and while the database "
+                                + "has recent records.",
                         GAUGE,
                         lags));
     }

@@ -21,7 +21,6 @@ import io.meridian.router.acl.SigningKeys;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,9 +73,9 @@ public final class CatalogParts implements AutoCloseable {
     }
 
     /** Starts the backups of single databases. Call it before {@link #start}, and close the result first. */
-    DatabaseBackups startBackups(NodeConfig config, Store store, InstantSource clock) {
+    DatabaseBackups startBackups(NodeConfig config, Store store) {
         DatabaseBackups started = new DatabaseBackups(
-                config.control(), config.backup(), new DatabaseBackups.Parts(store, groups, records, databases, clock));
+                config.control(), config.backup(), new DatabaseBackups.Parts(store, groups, records, databases));
         backups = Optional.of(started);
         return started;
     }

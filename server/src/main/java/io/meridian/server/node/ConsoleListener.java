@@ -61,7 +61,12 @@ final class ConsoleListener implements AutoCloseable {
 
     private static final int CONNECTIONS_MAX = 1_024;
 
-    /** So that a single client cannot take all connections. Trusted proxies are exempt. */
+    /**
+     * Limit (management): Connections to the console port | {CONNECTIONS_PER_CLIENT_MAX} per address, and
+     * {CONNECTIONS_MAX} in all | The connection is closed
+     *
+     * <p>So that a single client cannot take all connections. Trusted proxies are exempt.
+     */
     private static final int CONNECTIONS_PER_CLIENT_MAX = 128;
 
     /** Longer than the minute for which load balancers keep idle connections. */
@@ -111,7 +116,7 @@ final class ConsoleListener implements AutoCloseable {
                         audit));
         // The endpoints of further subjects.
         List<Endpoint> endpoints = new ArrayList<>(
-                new BackupEndpoints(api.lookup(), serving.catalog().databases(), backups).all());
+                new BackupEndpoints(api.lookup(), serving.catalog().databases(), backups, shared.clock()).all());
         this.poller = new ClusterPoller(doctor, serving.store(), serving::topology);
         endpoints.addAll(new ClusterEndpoints(
                         poller,
@@ -131,7 +136,8 @@ final class ConsoleListener implements AutoCloseable {
                 api.dataAccess(),
                 serving.router().diagnostics(),
                 serving.router().commands(),
-                audit);
+                audit,
+                shared.clock());
         endpoints.addAll(diagnostics.all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
@@ -144,7 +150,7 @@ final class ConsoleListener implements AutoCloseable {
                 .and(api.routes(endpoints, Version.text()))
                 .and(MisdirectedPublishes.ROUTES);
         this.listener = HttpListener.start(address.host(), address.port(), routes, options());
-        serving.closeLast(listener);
+        serving.closeLast("console port", listener);
     }
 
     /**

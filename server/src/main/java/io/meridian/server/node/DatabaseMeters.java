@@ -9,6 +9,7 @@ import io.meridian.metadata.Database;
 import io.meridian.router.Router;
 import io.meridian.router.stats.Traffic;
 import io.meridian.server.metrics.MetricFamily;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ final class DatabaseMeters {
     /** After this time, a command counts half towards being among the busiest. */
     private static final long HALF_LIFE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+    private final NodeClock clock;
     private final Serving serving;
     private final Router router;
     private final Catalog catalog;
@@ -44,7 +46,7 @@ final class DatabaseMeters {
     private final Map<Integer, Counts> visited = new HashMap<>();
     // The recent commands of the databases that were active or among the busiest at the last scrape.
     private Map<Integer, Double> scores = Map.of();
-    private long scrapedNanos = System.nanoTime();
+    private long scrapedNanos;
     // What databases have added while they had no series. Subtracting the others from the node's totals would make it
     // jump whenever the busiest ones change, and Prometheus would take that for traffic or for a restart.
     private Counts ofOthers = Counts.NONE;
@@ -71,6 +73,8 @@ final class DatabaseMeters {
     private record Row(String database, long memoryBytes, boolean isMoving, long connections, Counts counts) {}
 
     DatabaseMeters(Serving serving) {
+        this.clock = serving.clock();
+        this.scrapedNanos = clock.nanos();
         this.serving = serving;
         this.router = serving.router();
         this.catalog = router.catalog();
@@ -121,7 +125,7 @@ final class DatabaseMeters {
 
     /** Updates the scores, and returns the databases that get series of their own. */
     private Set<Integer> choose(Set<Integer> active, Map<Integer, Counts> increases) {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         double decay = Math.pow(0.5, (double) (now - scrapedNanos) / HALF_LIFE_NANOS);
         scrapedNanos = now;
         Map<Integer, Double> next = new HashMap<>();
@@ -191,7 +195,7 @@ final class DatabaseMeters {
                         values(rows, Row::connections)),
                 new MetricFamily(
                         "meridian.database.refused.commands",
-                        "Commands refused because a database exceeded its quota.",
+                        "Commands refused by a database's quota of commands, connections or time.",
                         COUNTER,
                         values(rows, row -> row.counts.refusals)),
                 new MetricFamily(

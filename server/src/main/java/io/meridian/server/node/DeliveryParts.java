@@ -13,6 +13,7 @@ import io.meridian.server.config.NodeConfig;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -32,10 +33,22 @@ public final class DeliveryParts implements AutoCloseable {
     /** The requests may use up to 1/N of the process's file descriptors. */
     private static final long DESCRIPTORS_DIVISOR = 4;
 
-    /** The bodies of the requests may use up to 1/N of the heap. */
+    /**
+     * Limit (dispatcher): Bodies built for workflows that are being written, beyond the first {Delivery.FREE_BYTES} of
+     * each | 1/{BODIES_HEAP_DIVISOR} of the heap, or one message more. A database gets 1/{Capacity.BYTE_SHARES} of
+     * that, or one message | Their lanes wait, and the database that has waited longest is served first. While one
+     * waits, another's attempt fails if its body takes more than {Requests.SLOW_BODY_MILLIS}, plus a millisecond per
+     * {Requests.SLOW_BYTES_PER_MILLI}
+     */
     private static final long BODIES_HEAP_DIVISOR = 16;
 
-    /** The bodies of the responses may use up to 1/N of the heap. */
+    /**
+     * Limit (dispatcher): Response bodies above {Exchange.UNBUDGETED_BYTES}, until they are stored |
+     * 1/{RESPONSES_HEAP_DIVISOR} of the heap, and 1/{ResponseBudget.DATABASE_SHARE} of that per database. A database's
+     * oldest response may exceed its share | Their sockets are not read. A response is slow if its body has been read
+     * for {SenderSettings.DRAIN_MILLIS}. If a database has a slow response while another database waits for memory, all
+     * its large responses are cut to {DestinationResponse.EXCERPT_BYTES}. A workflow's {@code call} then fails
+     */
     private static final long RESPONSES_HEAP_DIVISOR = 32;
 
     /** How long a stopping node keeps its groups, in which nothing is delivered meanwhile, for its requests to end. */
@@ -44,6 +57,7 @@ public final class DeliveryParts implements AutoCloseable {
     /** Long enough for an election. */
     private static final Duration HAND_BACK = Duration.ofSeconds(3);
 
+    private final NodeClock clock;
     private final NodeConfig config;
     private final Store store;
     private final Sender sender;
@@ -54,12 +68,14 @@ public final class DeliveryParts implements AutoCloseable {
     DeliveryParts(
             NodeConfig config, long heapBytes, Store store, Router router, QueuePolicies policies, ClusterPorts ports)
             throws IOException {
+        this.clock = router.clock();
         this.config = config;
         this.store = store;
         this.sender = new Sender(
                 ports,
                 () -> TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()),
-                senderSettings(config, heapBytes));
+                senderSettings(config, heapBytes),
+                clock);
         this.requestsMax = withinDescriptorLimit(config.queue().deliveriesMax());
         this.dispatcher = new Dispatcher(
                 router, sender, policies::of, new Dispatcher.Limits(requestsMax, heapBytes / BODIES_HEAP_DIVISOR));
@@ -119,10 +135,10 @@ public final class DeliveryParts implements AutoCloseable {
     void drain(long deadlineNanos) throws InterruptedException {
         dispatcher.stopClaiming();
         Set<Replica> kept = new HashSet<>();
-        while (!isInHurry && System.nanoTime() - deadlineNanos < 0 && !dispatcher.awaitRequests(KEEP_LEADING)) {
+        while (!isInHurry && clock.nanos() - deadlineNanos < 0 && !dispatcher.awaitRequests(KEEP_LEADING)) {
             // Repeatedly, because a group returns to its preferred leader.
             store.replicas().stream()
-                    .takeWhile(_ -> System.nanoTime() - deadlineNanos < 0)
+                    .takeWhile(_ -> clock.nanos() - deadlineNanos < 0)
                     .filter(replica -> !kept.contains(replica) && !transferIfLeading(replica))
                     .forEach(kept::add);
         }

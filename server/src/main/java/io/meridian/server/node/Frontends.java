@@ -35,12 +35,26 @@ record Frontends(
         Optional<Certificates> certificates,
         Router router,
         Health health) {
-    /** Unread HTTP responses may use up to 1/N of the heap. */
+    /**
+     * Limit (http): Unread responses above {UnsentResponseBudget.SMALL_BYTES_MAX}, per node | 1/{UNREAD_HEAP_DIVISOR}
+     * of the heap | Reads with such a response get 429. At twice the limit, writes get an {@code UNKNOWN} error instead
+     * of theirs. Very slow readers can keep it full, since only clients that read nothing are disconnected
+     */
     private static final int UNREAD_HEAP_DIVISOR = 8;
 
-    /** A client over its output buffer limit is disconnected after reading nothing for this long. */
+    /**
+     * Limit (resp): Unread replies | {limits.output-bytes-per-connection} | The client is disconnected after
+     * {UNREAD_MILLIS_MAX} without reading or sending
+     */
     private static final long UNREAD_MILLIS_MAX = 10_000;
-    /** Buffered input may use up to 1/N of direct memory, whose limit defaults to the heap size. */
+    /**
+     * Limit (resp): Input from a client that is not reading its replies | {limits.input-bytes-per-connection}; per
+     * node, 1/{WAITING_INPUT_SHARE} of the maximum heap size, off-heap. A created database that holds
+     * 1/{SharedBudget.SHARES} of that leaves the last quarter to others | Its socket is not read. After
+     * {UNREAD_MILLIS_MAX} without progress it gets an error and is disconnected
+     *
+     * <p>The limit of direct memory defaults to the heap size.
+     */
     private static final long WAITING_INPUT_SHARE = 4;
 
     /** Longer than an election, during which edges should stay with their origin. */

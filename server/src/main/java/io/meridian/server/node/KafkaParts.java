@@ -25,7 +25,6 @@ import io.meridian.router.listener.ClientTls;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Store;
-import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.Throttle;
 import io.netty.bootstrap.ServerBootstrap;
 import java.io.IOException;
@@ -36,12 +35,27 @@ import java.util.function.Supplier;
 
 /** Wires the components of topics, and the Kafka port if it is configured. */
 public final class KafkaParts implements AutoCloseable {
-    /** Responses may use up to 1/N of the heap's size, and so may parsed requests and stream reads. */
+    /**
+     * Limit (kafka): Responses above {Exchange.SMALL_BYTES_MAX}, until they are written | 1/{BUDGET_HEAP_DIVISOR} of
+     * the heap, of which a created database may hold 1/{SharedBudget.SHARES} once less than a quarter is free | A
+     * handler gets no memory for records. Other responses may use twice the budget, and then their connection is closed
+     *
+     * <p>Parsed requests and stream reads each have a budget of the same size.
+     */
     private static final long BUDGET_HEAP_DIVISOR = 16;
 
-    /** The same for the responses of the REST API that are being built, and for its consumer instances. */
+    /**
+     * Limit (topics-rest): Records from which responses are being built | 1/{REST_HEAP_DIVISOR} of the heap | A read
+     * waits up to {RestCall.MEMORY_WAIT_MILLIS_MAX}, and then gets 429
+     *
+     * <p>Consumer instances have a budget of the same size.
+     */
     private static final long REST_HEAP_DIVISOR = 32;
 
+    /**
+     * Limit (kafka): Time without access to a database; time without a request | {LOGIN_MILLIS}; {kafka.idle-timeout} |
+     * The connection is closed
+     */
     private static final long LOGIN_MILLIS = 10_000;
 
     private final KafkaNode node;
@@ -83,7 +97,7 @@ public final class KafkaParts implements AutoCloseable {
         this.compactor = new Compactor(
                 leaders,
                 node.segments(),
-                new Throttle(NodeClock.ofSystem(), config.kafka().compactionBytesPerSecond())::pass,
+                new Throttle(store.clock(), config.kafka().compactionBytesPerSecond())::pass,
                 new RegionCopies(store, topology),
                 store.walkMemory().heapBytes());
         this.maintenance = new Maintenance(router, node.policies(), compactor::check);

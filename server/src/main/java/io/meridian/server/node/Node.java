@@ -22,7 +22,11 @@ import io.meridian.control.operation.Operators;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.replay.ReplayOperation;
 import io.meridian.control.replay.SurvivingHistory;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.Seeding;
 import io.meridian.metadata.Topology;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.trace.Tracer;
@@ -40,11 +44,10 @@ import io.meridian.store.Replica;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -65,9 +68,10 @@ public final class Node implements AutoCloseable {
     /** Each attempt to bind the ports opens the store again. */
     private static final Backoff BIND_BACKOFF = Backoff.exponential(DISCOVERY_RETRY, Duration.ofSeconds(15));
 
+    private final NodeClock clock;
     private final NodeConfig config;
     private final Optional<SharedResources> given;
-    private final Deque<Component> components = new ArrayDeque<>();
+    private final Components components = new Components();
     private final Health health = new Health();
     // Recreated whenever the serving components restart.
     private volatile Meters meters;
@@ -88,19 +92,17 @@ public final class Node implements AutoCloseable {
     // Why the node is not ready; empty while it serves. Shown by the admin port, which opens first and closes last.
     private volatile String notServing = "is starting";
 
-    /** A started component, with its name for the log. */
-    private record Component(String name, AutoCloseable closeable) {}
-
     private Node(NodeConfig config, Optional<SharedResources> given) {
+        this.clock = given.map(SharedResources::clock).orElseGet(NodeClock::ofSystem);
         this.config = config;
         this.given = given;
         this.meters = newMeters(config);
-        this.audit = new AuditLog(config.node().name(), config.admin().auditFile());
-        this.doctor = new Doctor(config.node().name(), Version.text(), audit.recent());
+        this.audit = new AuditLog(config.node().name(), config.admin().auditFile(), clock);
+        this.doctor = new Doctor(config.node().name(), Version.text(), audit.recent(), clock);
         this.observability =
                 new Observability(audit, config.admin().tracesEndpoint().map(this::startTracer), doctor);
         this.operations = new OperationRegistry(
-                new Operators(config.peerSecret(), config.admin().operators()), audit);
+                new Operators(config.peerSecret(), config.admin().operators()), audit, clock);
         operations.suspend(Outcome.inProgress("node " + config.node() + " is starting"));
     }
 
@@ -138,9 +140,9 @@ public final class Node implements AutoCloseable {
     }
 
     private synchronized void startComponents() throws StartException {
-        started("metrics", () -> meters.close());
+        components.add("metrics", () -> meters.close());
         NodeDirectory directory = NodeDirectory.open(config);
-        started("data directory", directory);
+        components.add("data directory", directory);
         upgrade = new DirectoryUpgrade(config, directory);
         startAudit();
         certificates = certificates(config);
@@ -149,7 +151,7 @@ public final class Node implements AutoCloseable {
                 "listen.admin",
                 () -> AdminServer.start(config.listen().admin(), tls, health, () -> meters.scrape(), operations));
         this.admin = admin;
-        started("admin port", admin);
+        components.add("admin port", admin);
         SharedResources shared = given.orElseGet(() -> startSharedResources());
         // Deliveries start before the other ports open.
         Stream.of(adminAddress(), config.listen().resp(), config.listen().rest())
@@ -158,7 +160,7 @@ public final class Node implements AutoCloseable {
         config.kafka().listen().ifPresent(at -> registerPort(shared, at.port()));
         permanentComponents = components.size();
         requireHeap(shared.heapBytes());
-        Discovery discovery = new Discovery(config.control(), shared.addresses());
+        Discovery discovery = new Discovery(config.control(), shared.addresses(), clock);
         if (!tryServe(discovery, shared)) {
             endpoints = "admin " + adminAddress();
             runInBackground(() -> retryUntilServing(discovery, shared));
@@ -167,7 +169,7 @@ public final class Node implements AutoCloseable {
 
     /** Keeps the queue from delivering to a port. One that was configured as 0 is registered again once it is known. */
     private void registerPort(SharedResources shared, int port) {
-        started("port registration", shared.ports().add(port));
+        components.add("port registration", shared.ports().add(port));
     }
 
     /** Starts serving if this node is a member; otherwise records why not, and returns false. */
@@ -184,7 +186,7 @@ public final class Node implements AutoCloseable {
             waitBecause(discovery.waitReason());
             return false;
         }
-        TopologyCheck.requireCompatible(config, found.get().topology());
+        requireCompatible(found.get().topology());
         Optional<String> notReadyReason =
                 java.util.Objects.requireNonNull(upgrade).run(calls);
         if (notReadyReason.isPresent()) {
@@ -231,7 +233,7 @@ public final class Node implements AutoCloseable {
                         pause = Duration.ofNanos(BIND_BACKOFF.delayNanos(failedBinds++, 0));
                     }
                 }
-                Thread.sleep(pause); // polls: nothing is pushed to a node that does not serve
+                clock.sleep(pause); // polls: nothing is pushed to a node that does not serve
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -281,7 +283,7 @@ public final class Node implements AutoCloseable {
             followed.queue().deliveries().hurry();
             stop(
                     "is restarting, because " + reason,
-                    () -> retryUntilServing(new Discovery(config.control(), shared.addresses()), shared));
+                    () -> retryUntilServing(new Discovery(config.control(), shared.addresses(), clock), shared));
         }
 
         @Override
@@ -305,16 +307,15 @@ public final class Node implements AutoCloseable {
     private void serve(Discovery.Found found, SharedResources shared) throws StartException {
         Serving serving = serving(found, shared);
         this.serving = serving;
-        started("frontends and store", serving);
+        components.add("frontends and store", serving);
         registerPort(shared, serving.respAddress().getPort());
         registerPort(shared, serving.restAddress().getPort());
-        serving.registerHealthChecks(health);
+        serving.health().addReplicaChecks(health);
         new ServingMeters(meters).measure(serving);
-        WanMeters.measure(serving.replicas().regions(), meters);
         new ReplicaOperations(config.node().name(), serving.store(), serving.metadata()::topology).addTo(operations);
         Verifications verifications =
                 new Verifications(serving.store(), config.raft().verifyInterval(), meters);
-        started("verifications", verifications);
+        components.add("verifications", verifications);
         serving.replicas().listen(new NodeReplicas.Listener() {
             @Override
             public void added(Replica replica, boolean isLate) {
@@ -351,7 +352,7 @@ public final class Node implements AutoCloseable {
         doctor.check("disk space for sleep", sleep::stalls);
         GroupOperationRouter groups = new GroupOperationRouter(config.node(), serving::topology, serving.router());
         operations.add("verify", Operation.Role.OPERATE, groups.forAllGroups("verify", verifications));
-        started(
+        components.add(
                 "backups",
                 Backups.start(
                         config.control(),
@@ -362,7 +363,7 @@ public final class Node implements AutoCloseable {
                         operations,
                         groups,
                         doctor));
-        started(
+        components.add(
                 "exports",
                 new Exports(
                                 serving.store(),
@@ -371,11 +372,11 @@ public final class Node implements AutoCloseable {
                         .addTo(operations));
         doctor.check("verifications", verifications::findings);
         observability.addChecks(serving, config, certificates);
-        DatabaseBackups databaseBackups = serving.catalog().startBackups(config, serving.store(), shared.wall());
-        started("backups of databases", databaseBackups);
+        DatabaseBackups databaseBackups = serving.catalog().startBackups(config, serving.store());
+        components.add("backups of databases", databaseBackups);
         doctor.check("backups of databases", databaseBackups::findings);
         DatabaseRecords records = serving.catalog().databases().records();
-        started(
+        components.add(
                 "replays",
                 new ReplayOperation(
                                 config.data().resolve(NodeDirectory.STORE),
@@ -387,22 +388,22 @@ public final class Node implements AutoCloseable {
                                         serving.catalog().groups(),
                                         serving.catalog().records(),
                                         id -> records.find(id).flatMap(databaseBackups::lastRestore),
-                                        shared.wall()))
+                                        shared.clock()::instant))
                         .erasingDeleted(serving.catalog().records(), records)
                         .addTo(operations));
         serving.catalog().start(operations, doctor);
-        serving.addCatalogChecks(health);
+        serving.health().addCatalogChecks(health);
         doctor.check("placements", serving.placement().controller()::findings);
         if (config.management().listen().isPresent()) {
             startConsole(config.management().listen().get(), serving, shared, databaseBackups);
             registerPort(shared, consoleAddress.orElseThrow().port());
         }
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
-        started("doctor", doctor.attach(serving.store(), serving::topology, operations));
+        components.add("doctor", doctor.attach(serving.store(), serving::topology, operations));
         operations.complete();
         serving.metadata().start(new TopologyListener(serving, shared));
         notServing = "";
-        serving.markStarted(this::notReadyReason);
+        serving.health().markStarted(this::notReadyReason);
         endpoints = "RESP " + serving.respAddress() + ", REST " + serving.restAddress() + ", admin " + adminAddress()
                 + serving.kafka()
                         .server()
@@ -416,7 +417,7 @@ public final class Node implements AutoCloseable {
         ConsoleListener console = listening(
                 "listen.console",
                 () -> new ConsoleListener(address, config, serving, shared, backups, certificates, audit, doctor));
-        started("console port", console);
+        components.add("console port", console);
         consoleAddress = Optional.of(console.address());
     }
 
@@ -426,7 +427,7 @@ public final class Node implements AutoCloseable {
                 config.admin().tracesOneIn(),
                 new OtlpTracer.Service(
                         config.cluster(), config.region().name(), config.node().name(), Version.text()));
-        started("traces", tracer);
+        components.add("traces", tracer);
         return tracer;
     }
 
@@ -436,13 +437,13 @@ public final class Node implements AutoCloseable {
         } catch (IOException e) {
             throw new StartException(ExitCode.IO, "audit.file cannot be written: " + FileErrors.text(e), e);
         }
-        started("audit log", audit);
+        components.add("audit log", audit);
     }
 
     private SharedResources startSharedResources() {
-        SharedResources own = SharedResources.of(config);
-        started("peer threads", own.peerThreads());
-        started("client threads", own.loops());
+        SharedResources own = SharedResources.of(config, clock);
+        components.add("peer threads", own.peerThreads());
+        components.add("client threads", own.loops());
         LOG.info("client connections use {}", own.loops().transport().name().toLowerCase(Locale.ROOT));
         return own;
     }
@@ -462,7 +463,7 @@ public final class Node implements AutoCloseable {
     private Serving serving(Discovery.Found found, SharedResources shared) throws StartException {
         certificates.ifPresent(own -> meters.gauge(
                 "meridian.certificate.end.seconds",
-                "Unix time at which this node's certificate expires.",
+                "Unix time at which this node's certificate or its CA expires. Only with TLS.",
                 Map.of(),
                 () -> own.expiryMillis() / 1_000.0));
         try {
@@ -479,6 +480,37 @@ public final class Node implements AutoCloseable {
     /** Stops the doctor from recommending {@code initial-cluster-state: existing}. */
     public void skipBootstrapCheck() {
         doctor.skip(SeedCheck.BOOTSTRAP);
+    }
+
+    /** Refuses a configuration that contradicts the cluster's topology. */
+    private void requireCompatible(Topology topology) throws StartException {
+        RegionId region = topology.node(config.node()).region();
+        if (!region.equals(config.region())) {
+            throw new StartException(
+                    ExitCode.CONFIG,
+                    "the cluster has node " + config.node() + " in region " + region + ", not in " + config.region());
+        }
+        Seeding seeding = topology.seeding();
+        for (Database database : config.databases().all()) {
+            GroupId first = seeding.firstGroup(database.home(), database.id());
+            if (!first.equals(database.placement().group())) {
+                throw new StartException(
+                        ExitCode.CONFIG,
+                        "database '" + database.name() + "' has the initial group " + first + " in this cluster, but "
+                                + database.placement().group()
+                                + " in the configuration: set its region's 'groups' and its own "
+                                + "'group' to the values that the cluster was bootstrapped with");
+            }
+            if (topology.findGroup(GroupId.parse(topology.layoutOf(database).main()))
+                    .isEmpty()) {
+                throw new StartException(
+                        ExitCode.CONFIG,
+                        "database '" + database.name() + "' has its home in " + database.home()
+                                + ", which has no group " + first + " in the cluster: run 'bin/meridian admin "
+                                + (topology.nodesOf(database.home()).isEmpty() ? "add-region" : "add-group")
+                                + " " + database.home() + "' first");
+            }
+        }
     }
 
     private void requireHeap(long heapBytes) throws StartException {
@@ -508,10 +540,6 @@ public final class Node implements AutoCloseable {
         } catch (IOException e) {
             throw new StartException(ExitCode.UNAVAILABLE, e.getMessage() + " (" + setting + ")", e);
         }
-    }
-
-    private void started(String name, AutoCloseable part) {
-        components.push(new Component(name, part));
     }
 
     /** Whether the serving components are running; false while the node is not a member, or is restarting them. */
@@ -558,16 +586,6 @@ public final class Node implements AutoCloseable {
     }
 
     private synchronized void closeDownTo(int count) {
-        while (components.size() > count) {
-            Component part = components.pop();
-            try {
-                part.closeable().close();
-            } catch (Exception e) {
-                if (e instanceof InterruptedException) {
-                    Thread.currentThread().interrupt();
-                }
-                LOG.error("the {} did not stop properly", part.name(), e);
-            }
-        }
+        components.closeDownTo(count);
     }
 }

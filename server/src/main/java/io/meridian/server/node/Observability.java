@@ -17,14 +17,15 @@ import io.meridian.router.trace.Tracer;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Store;
+import io.meridian.time.NodeClock;
 import java.time.Instant;
 import java.util.Optional;
 
 /** The audit log, tracer and doctor, which outlive a restart of {@link Serving}. */
 public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor) {
     /** No auditing or tracing, and an unused doctor. */
-    static Observability none() {
-        return new Observability(Audit.NONE, Optional.empty(), new Doctor("", "", new RecentAudit("")));
+    static Observability none(NodeClock clock) {
+        return new Observability(Audit.NONE, Optional.empty(), new Doctor("", "", new RecentAudit(""), clock));
     }
 
     /** Registers the checks that every node has. */
@@ -55,7 +56,7 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
         doctor.check("queues", () -> QueueStatuses.findings(store, catalog));
         doctor.check("segments", () -> SegmentCheck.findings(store, catalog));
         doctor.check("moves", serving.mover()::findings);
-        doctor.check("key placement", serving.layoutCheck()::findings);
+        doctor.check("key placement", serving.health().layoutCheck()::findings);
         doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));
         doctor.check(
                 SeedCheck.BOOTSTRAP,
@@ -64,6 +65,6 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
         doctor.check("incarnations", serving.metadata().incarnations()::findings);
         certificates.ifPresent(own -> doctor.check(
                 "the certificate",
-                () -> MachineChecks.certificate(Instant.ofEpochMilli(own.expiryMillis()), Instant.now())));
+                () -> MachineChecks.certificate(Instant.ofEpochMilli(own.expiryMillis()), Certificates.realTime())));
     }
 }

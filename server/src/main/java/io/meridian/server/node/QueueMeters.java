@@ -62,7 +62,8 @@ final class QueueMeters {
         for (Attempt.Outcome outcome : Attempt.Outcome.values()) {
             meters.count(
                     "meridian.queue.attempts",
-                    "Delivery attempts that this node has ended, by result.",
+                    "Delivery attempts that this node has ended. The result is 'returned' if it aborted or never "
+                            + "started the request.",
                     Map.of("result", outcome.name().toLowerCase(Locale.ROOT)),
                     () -> stats.attempts(outcome));
         }
@@ -73,7 +74,7 @@ final class QueueMeters {
                 stats::inFlight);
         meters.gauge(
                 "meridian.queue.deliveries.max",
-                "The most deliveries that this node has in flight.",
+                "This node's limit on deliveries in flight.",
                 Map.of(),
                 deliveries::requestsMax);
         meters.gauge(
@@ -83,12 +84,13 @@ final class QueueMeters {
                 () -> stats.overdueMillis() / 1e3);
         meters.count(
                 "meridian.queue.leases.expired",
-                "Leases of other nodes that this node has found expired.",
+                "Leases of other nodes that this node has found expired. They cause duplicate deliveries.",
                 Map.of(),
                 stats::expiredLeases);
         meters.count(
                 "meridian.queue.leases.abandoned",
-                "Times that this node could not renew a lease, and aborted its requests.",
+                "Times that this node could not renew a lease, and aborted its requests. They cause duplicate "
+                        + "deliveries.",
                 Map.of(),
                 stats::abandonedLeases);
         meters.count(
@@ -98,7 +100,7 @@ final class QueueMeters {
                 stats::syncs);
         meters.count(
                 "meridian.queue.syncs.failed",
-                "Those of them that were refused or not answered.",
+                "Writes to claim and report messages that were refused or not answered.",
                 Map.of(),
                 stats::failedSyncs);
         meters.histogram(
@@ -108,7 +110,7 @@ final class QueueMeters {
                 HistogramView.of(stats.lateness()));
         meters.histogram(
                 "meridian.queue.delivery.duration.seconds",
-                "Time from the start of a request to its end.",
+                "Time from the start of a delivery's request to its end.",
                 Map.of(),
                 HistogramView.of(stats.duration()));
     }
@@ -135,7 +137,10 @@ final class QueueMeters {
                 new MetricFamily(
                         "meridian.queue.backlog", "Messages that wait, whether or not they are due.", GAUGE, backlog),
                 new MetricFamily(
-                        "meridian.queue.dead.letters", "Messages that have failed for good.", GAUGE, deadLetters),
+                        "meridian.queue.dead.letters",
+                        "Messages and workflow runs that have failed for good.",
+                        GAUGE,
+                        deadLetters),
                 new MetricFamily("meridian.queue.paused", "Databases whose queues are paused.", GAUGE, paused));
     }
 }

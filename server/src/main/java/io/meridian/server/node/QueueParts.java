@@ -30,7 +30,13 @@ import java.util.function.Supplier;
 
 /** Wires the components of the message queue. */
 public final class QueueParts implements AutoCloseable {
-    /** Encoded results may use up to 1/N of the heap. Decoding and rendering take several times as much. */
+    /**
+     * Limit (http): Results above {HandlerBudget.SMALL_BYTES_MAX} that requests to the queue's API hold, per node |
+     * 1/{RESULTS_HEAP_DIVISOR} of the heap; a created database may exceed 1/{SharedBudget.SHARES} of that only while a
+     * quarter is free | Reads get 429
+     *
+     * <p>Decoding and rendering take several times as much.
+     */
     private static final long RESULTS_HEAP_DIVISOR = 64;
 
     /** Bounded, because all rules come from the configuration. */
@@ -53,7 +59,7 @@ public final class QueueParts implements AutoCloseable {
             throws IOException {
         long heapBytes = shared.heapBytes();
         this.clusterPorts =
-                new NodePorts(shared.ports(), () -> topology.get().nodes(), Resolver.SYSTEM, System::nanoTime);
+                new NodePorts(shared.ports(), () -> topology.get().nodes(), Resolver.SYSTEM, router.clock()::nanos);
         QueueSettings settings = config.queue();
         this.policies = new QueuePolicies(
                 settings.standard(),
@@ -68,7 +74,8 @@ public final class QueueParts implements AutoCloseable {
                 ? serviceOf(new QueueGateway(
                         QueueApi.endpoints(),
                         new QueueGateway.Backend(
-                                router, policies, userIds, this::refusalOf, heapBytes / RESULTS_HEAP_DIVISOR)))
+                                router, policies, userIds, this::refusalOf, heapBytes / RESULTS_HEAP_DIVISOR),
+                        router.clock()))
                 : new RestService(
                         (path, _) -> QueueGateway.serves(path),
                         _ -> {

@@ -40,7 +40,7 @@ record RegionCopies(Store store, Supplier<Topology> topology) implements Compact
         }
         long index = own.appliedIndex();
         List<String> nodes = group.nodes().stream().map(NodeId::name).toList();
-        long startNanos = System.nanoTime();
+        long startNanos = store.clock().nanos();
         while (true) {
             SegmentCopies copies = store.repair()
                     .copies(name, own.epoch(), OptionalInt.of(database), nodes)
@@ -52,11 +52,11 @@ record RegionCopies(Store store, Supplier<Topology> topology) implements Compact
             boolean isCatchingUp = lacking.stream()
                     .map(copies.byNode()::get)
                     .anyMatch(status -> status != null && status.getAppliedIndex() < index);
-            if (!isCatchingUp || System.nanoTime() - startNanos > CATCH_UP_NANOS) {
+            if (!isCatchingUp || store.clock().nanos() - startNanos > CATCH_UP_NANOS) {
                 throw new IOException("another region must have the new segments before the old ones are deleted, but "
                         + copies.shortfallOf(lacking.getFirst()));
             }
-            GroupCalls.pause(PAUSE_MILLIS);
+            GroupCalls.pause(PAUSE_MILLIS, store.clock());
         }
     }
 

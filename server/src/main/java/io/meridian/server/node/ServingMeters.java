@@ -19,6 +19,7 @@ import io.meridian.store.Store;
 import io.meridian.store.common.Histogram;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.sleep.SleepScheduler;
+import io.meridian.store.transport.PeerRegions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,30 @@ final class ServingMeters {
         });
         meters.families("meridian.database", new DatabaseMeters(serving)::collect);
         meters.families("meridian.memory.share", () -> List.of(sharesOf(serving)));
+        measureRegions(serving.replicas().regions());
+    }
+
+    /** Measures the traffic to each remote region, including regions added later. */
+    private void measureRegions(PeerRegions regions) {
+        regions.listen(region -> {
+            Map<String, String> labels = Map.of("to_region", region.name());
+            meters.count(
+                    "meridian.wan.sent.bytes",
+                    "Bytes of Raft messages sent to another region, including snapshots, after compression "
+                            + "and without HTTP/2, TLS and TCP headers.",
+                    labels,
+                    region::sentBytes);
+            meters.count(
+                    "meridian.wan.uncompressed.bytes",
+                    "Bytes of Raft messages sent to another region, before compression.",
+                    labels,
+                    region::uncompressedBytes);
+            meters.gauge(
+                    "meridian.wan.relayed.nodes",
+                    "Nodes of another region that this node feeds through a relay there, or did when " + "it last led.",
+                    labels,
+                    region::relayedNodes);
+        });
     }
 
     private static MetricFamily sharesOf(Serving serving) {
@@ -105,7 +130,8 @@ final class ServingMeters {
                 .forEach((name, bytes) -> values.put(Map.of("database", name), bytes));
         return new MetricFamily(
                 "meridian.memory.share.reached.bytes",
-                "The memory of the largest databases that have reached their share of this node, and get OOM.",
+                "The memory of the largest databases that have reached their share of this node, and get OOM. "
+                        + "Other databases have no series.",
                 MetricFamily.Type.GAUGE,
                 values);
     }
@@ -131,12 +157,12 @@ final class ServingMeters {
         meters.gauge("meridian.disk.free.bytes", "Free space for the data directory.", Map.of(), store::freeBytes);
         meters.gauge(
                 "meridian.disk.hanging",
-                "1 while a disk write has been blocked for seconds.",
+                "1 while a disk write has been blocked for three times raft.election-timeout.",
                 Map.of(),
                 () -> store.isDiskHanging() ? 1 : 0);
         meters.count(
                 "meridian.network.peer.sent.bytes",
-                "Bytes of Raft messages sent to other nodes, including snapshots.",
+                "Bytes of Raft messages sent to other nodes, including snapshots but not forwarded commands.",
                 Map.of(),
                 () -> serving.peerTraffic().bytesSent());
         meters.count(
@@ -168,7 +194,11 @@ final class ServingMeters {
                 Map.of(),
                 sleep::damagedCount);
         meters.count("meridian.sleep.transitions", "Times that a database left memory.", Map.of(), sleep::sleeps);
-        meters.count("meridian.sleep.repairs", "Unusable files replaced by a peer's copy.", Map.of(), sleep::repairs);
+        meters.count(
+                "meridian.sleep.repairs",
+                "Unusable files of sleeping databases that were replaced by a peer's copy.",
+                Map.of(),
+                sleep::repairs);
         meters.histogram(
                 "meridian.sleep.wake.seconds",
                 "Time to wake a database, including making room for it.",
@@ -179,7 +209,11 @@ final class ServingMeters {
     private void measureClients(Serving serving) {
         Router router = serving.router();
         Counters counters = router.counters();
-        meters.gauge("meridian.connected.clients", "Clients connected to this node.", Map.of(), counters::connections);
+        meters.gauge(
+                "meridian.connected.clients",
+                "RESP and HTTP clients connected to this node.",
+                Map.of(),
+                counters::connections);
         meters.gauge("meridian.blocked.clients", "Clients in a blocking command.", Map.of(), counters::blocked);
         meters.gauge(
                 "meridian.max.clients",
@@ -200,12 +234,12 @@ final class ServingMeters {
         meters.count("meridian.connections.received", "Connections accepted.", Map.of(), counters::accepted);
         meters.count(
                 "meridian.net.input.bytes",
-                "Bytes that clients have sent to this node.",
+                "Bytes that clients have sent to this node; for HTTP, only bodies.",
                 Map.of(),
                 () -> router.traffic().readBytes());
         meters.count(
                 "meridian.net.output.bytes",
-                "Bytes that this node has sent to clients.",
+                "Bytes that this node has sent to clients; for HTTP, only bodies and events.",
                 Map.of(),
                 () -> router.traffic().writtenBytes());
     }
@@ -223,7 +257,7 @@ final class ServingMeters {
         for (String code : ERROR_CODES) {
             meters.count(
                     "meridian.errors",
-                    "Error replies sent by this node, by error code.",
+                    "Error replies sent by this node, by error code. CONFIG RESETSTAT resets it.",
                     Map.of("err", code),
                     () -> stats.errors().getOrDefault(code, 0L));
         }
@@ -236,19 +270,27 @@ final class ServingMeters {
         meters.replica(replica::status);
         meters.gauge(
                 "meridian.server.has.leader",
-                "1 if this node leads the group, or has heard from its leader in the last few " + "seconds.",
+                "1 if this node leads the group, or has heard from its leader in the last 5 seconds.",
                 labels,
                 () -> hasLeader(replica) ? 1 : 0);
         meters.count("meridian.server.leader.changes.seen", "Leader changes seen.", labels, newLeaders(replica));
         meters.count(
                 "meridian.server.proposals.failed",
-                "Command batches that this replica rejected, or whose outcome is unknown.",
+                "Command batches that this replica rejected, or whose outcome is unknown. Most are retried.",
                 labels,
                 () -> counters.refusals() + counters.unknowns());
         meters.count("meridian.keyspace.hits", "Keys that reads found here.", labels, counters::hits);
         meters.count("meridian.keyspace.misses", "Keys that reads did not find here.", labels, counters::misses);
-        meters.count("meridian.expired.keys", "Keys removed by expiry.", labels, replica::expiredKeys);
-        meters.count("meridian.evicted.keys", "Keys removed by eviction.", labels, replica::evictedKeys);
+        meters.count(
+                "meridian.expired.keys",
+                "Keys removed by expiry. Every replica counts them, so do not sum over nodes.",
+                labels,
+                replica::expiredKeys);
+        meters.count(
+                "meridian.evicted.keys",
+                "Keys removed by eviction. Every replica counts them, so do not sum over nodes.",
+                labels,
+                replica::evictedKeys);
         meters.count("meridian.group.applied.bytes", "Bytes of entries applied here.", labels, counters::entryBytes);
         meters.count("meridian.group.snapshots.saved", "Snapshots saved here.", labels, counters::snapshotsSaved);
         meters.count(

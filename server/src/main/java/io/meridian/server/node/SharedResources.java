@@ -7,7 +7,7 @@ import io.meridian.server.config.NodeConfig;
 import io.meridian.store.peer.LinkDelay;
 import io.meridian.store.peer.PeerAddresses;
 import io.meridian.store.peer.TransportThreads;
-import java.time.InstantSource;
+import io.meridian.time.NodeClock;
 
 /**
  * The resources that the nodes of one process share.
@@ -16,7 +16,7 @@ import java.time.InstantSource;
  * @param ports those on which the nodes listen, and to which the queue must not deliver
  * @param delay simulated latency between nodes
  * @param nodes how many nodes share the heap
- * @param wall the wall clock that the node's groups use
+ * @param clock the source of time for all of the node's components
  */
 public record SharedResources(
         PeerAddresses addresses,
@@ -25,9 +25,9 @@ public record SharedResources(
         TransportThreads peerThreads,
         EventLoops loops,
         int nodes,
-        InstantSource wall) {
+        NodeClock clock) {
     /** The resources for a process with a single node. */
-    public static SharedResources of(NodeConfig config) {
+    public static SharedResources of(NodeConfig config, NodeClock clock) {
         PeerAddresses addresses = new PeerAddresses();
         for (NodeAddress node : config.topology().nodes()) {
             addresses.put(node.id().name(), node.peer().host(), node.peer().port());
@@ -39,7 +39,7 @@ public record SharedResources(
                 TransportThreads.start(Math.max(1, config.eventLoops() / 2)),
                 EventLoops.start(config.eventLoops(), config.transport()),
                 1,
-                InstantSource.system());
+                clock);
     }
 
     /** One node's share of the heap. */

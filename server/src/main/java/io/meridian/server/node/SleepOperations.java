@@ -61,10 +61,10 @@ final class SleepOperations {
     }
 
     private Outcome sleep(List<Part> awake) {
-        long startedNanos = System.nanoTime();
+        long startedNanos = store.clock().nanos();
         List<String> refusals = new ArrayList<>();
         for (int i = 0; i < awake.size(); i++) {
-            if (System.nanoTime() - startedNanos > REQUEST_NANOS && i > refusals.size()) {
+            if (store.clock().nanos() - startedNanos > REQUEST_NANOS && i > refusals.size()) {
                 return Outcome.inProgress("still awake: " + (awake.size() - i));
             }
             Part part = awake.get(i);

@@ -26,7 +26,11 @@ import org.slf4j.LoggerFactory;
 public final class UsageParts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UsageParts.class);
 
-    /** The time series may use up to 1/N of the heap. */
+    /**
+     * Limit (diagnostics): Usage: [time series](../guides/usage.md#statistics) of databases, per node |
+     * 1/{SERIES_HEAP_DIVISOR} of the heap, or the running intervals if they take more: about 100 bytes per database
+     * that was active in them | The oldest intervals are dropped
+     */
     private static final long SERIES_HEAP_DIVISOR = 64;
 
     private final ExecutorService threads =

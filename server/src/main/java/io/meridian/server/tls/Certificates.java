@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -95,6 +96,16 @@ public final class Certificates {
 
     private static SslContextBuilder server(PemFiles files) {
         return SslContextBuilder.forServer(files.key(), files.chain());
+    }
+
+    /** The real time, with which peers and clients compare a certificate whatever the node's clock says. */
+    public static Instant realTime() {
+        return Instant.now();
+    }
+
+    /** Like {@link #reload(long)}, at the real time. */
+    public void reload() {
+        reload(realTime().toEpochMilli());
     }
 
     /**

@@ -26,7 +26,12 @@ import org.slf4j.LoggerFactory;
 
 /** Samples commands and exports their spans to a collector over OTLP/HTTP. Thread-safe. */
 public final class OtlpTracer implements Tracer, AutoCloseable {
-    /** A cap is needed because any HTTP client can ask for all its commands to be traced. */
+    /**
+     * Limit (diagnostics): Traces | {TRACES_PER_SECOND_MAX} commands per second; {SPANS_WAITING_MAX} queued spans |
+     * Dropped
+     *
+     * <p>A cap is needed because any HTTP client can ask for all its commands to be traced.
+     */
     static final int TRACES_PER_SECOND_MAX = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(OtlpTracer.class);

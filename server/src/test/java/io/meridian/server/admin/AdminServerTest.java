@@ -11,7 +11,8 @@ import io.meridian.control.operation.Outcome;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.HostPort;
 import io.meridian.router.listener.ClientTls;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +41,7 @@ final class AdminServerTest {
     private static final int LARGE_BYTES = 8 << 20;
 
     private static final OperationRegistry OPERATIONS =
-            new OperationRegistry(new Operators(Optional.of(AccessToken.of("abc")), List.of()));
+            new OperationRegistry(new Operators(Optional.of(AccessToken.of("abc")), List.of()), NodeClock.ofSystem());
 
     static {
         OPERATIONS.add(

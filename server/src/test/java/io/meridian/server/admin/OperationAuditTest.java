@@ -12,6 +12,7 @@ import io.meridian.control.operation.Operators;
 import io.meridian.control.operation.Outcome;
 import io.meridian.metadata.AccessToken;
 import io.meridian.router.audit.AuditEvent;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ final class OperationAuditTest {
     private final List<AuditEvent> events = new CopyOnWriteArrayList<>();
     private final OperationRegistry operations = new OperationRegistry(
             new Operators(Optional.empty(), List.of(new Operator("ada", AccessToken.of("t"), Operation.Role.OPERATE))),
-            events::add);
+            events::add,
+            NodeClock.ofSystem());
     private final AdminEndpoints endpoints = new AdminEndpoints(new Health(), () -> "", operations, false);
     private int port;
 

@@ -10,6 +10,7 @@ import io.meridian.control.operation.Operators;
 import io.meridian.control.operation.Outcome;
 import io.meridian.http.Peer;
 import io.meridian.metadata.AccessToken;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +107,7 @@ final class OperatorRolesTest {
     }
 
     private static AdminEndpoints endpoints(Operators operators) {
-        OperationRegistry operations = new OperationRegistry(operators);
+        OperationRegistry operations = new OperationRegistry(operators, NodeClock.ofSystem());
         for (Operation.Role right : Operation.Role.values()) {
             operations.add(right.toString(), right, _ -> Outcome.done("done"));
         }

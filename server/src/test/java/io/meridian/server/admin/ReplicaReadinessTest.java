@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.node;
+package io.meridian.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,6 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.proto.Lineage;
 import io.meridian.proto.Tenancy;
-import io.meridian.server.admin.Health;
 import io.meridian.store.common.ReplicaStatus;
 import io.meridian.store.common.ReplicaStatus.Role;
 import java.util.List;

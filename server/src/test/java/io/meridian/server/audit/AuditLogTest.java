@@ -10,7 +10,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.audit.AuditEvent.Kind;
 import io.meridian.router.audit.AuditEvent.Result;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,8 @@ final class AuditLogTest {
 
     @Test
     void suppressedCountIsWrittenWithoutFurtherEvents() throws IOException {
-        AuditLog log = new AuditLog("n", Optional.of(new AuditFile(file(), 1 << 20)), Duration.ofMillis(50));
+        AuditLog log = new AuditLog(
+                "n", Optional.of(new AuditFile(file(), 1 << 20)), Duration.ofMillis(50), NodeClock.ofSystem());
         for (int i = 0; i < AuditRateLimiter.DUPLICATES_MAX + 2; i++) {
             log.record(command("shop", "GET", Result.DENIED));
         }
@@ -106,7 +108,7 @@ final class AuditLogTest {
 
     @Test
     void unwritableFileFailsTheStart() {
-        try (AuditLog log = new AuditLog("n", Optional.of(folder.resolve("nowhere/audit.log")))) {
+        try (AuditLog log = new AuditLog("n", Optional.of(folder.resolve("nowhere/audit.log")), NodeClock.ofSystem())) {
             assertThatIOException().isThrownBy(log::start);
         }
     }
@@ -116,7 +118,7 @@ final class AuditLogTest {
     }
 
     private AuditLog started(Duration period) throws IOException {
-        AuditLog log = new AuditLog("n", Optional.of(new AuditFile(file(), 1 << 20)), period);
+        AuditLog log = new AuditLog("n", Optional.of(new AuditFile(file(), 1 << 20)), period, NodeClock.ofSystem());
         log.start();
         return log;
     }

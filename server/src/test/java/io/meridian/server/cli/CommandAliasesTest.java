@@ -10,6 +10,7 @@ import io.meridian.control.operation.Outcome;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.admin.AdminServer;
 import io.meridian.server.admin.Health;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -31,7 +32,8 @@ final class CommandAliasesTest {
 
     @Test
     void bothNamesCallThePathThatEveryReleaseKnows() throws IOException {
-        OperationRegistry operations = new OperationRegistry(new Operators(Optional.empty(), List.of()));
+        OperationRegistry operations =
+                new OperationRegistry(new Operators(Optional.empty(), List.of()), NodeClock.ofSystem());
         for (String path : List.of("hand-over", "switch-over", "fail-over", "replay-lost")) {
             operations.add(
                     path, Operation.Role.ADMIN, request -> Outcome.done(path + (request.has("watched") ? " all" : "")));

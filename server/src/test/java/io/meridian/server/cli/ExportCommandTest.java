@@ -11,6 +11,7 @@ import io.meridian.control.operation.Outcome;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.admin.AdminServer;
 import io.meridian.server.admin.Health;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -62,7 +63,8 @@ final class ExportCommandTest {
 
     private int export(Outcome... outcomes) throws IOException {
         Queue<Outcome> remaining = new ConcurrentLinkedQueue<>(List.of(outcomes));
-        OperationRegistry operations = new OperationRegistry(new Operators(Optional.empty(), List.of()));
+        OperationRegistry operations =
+                new OperationRegistry(new Operators(Optional.empty(), List.of()), NodeClock.ofSystem());
         operations.add(Exports.CHUNK, Operation.Role.ADMIN, _ -> remaining.remove());
         operations.add("export", Operation.Role.ADMIN, _ -> Outcome.done("exported"));
         try (AdminServer node = AdminServer.start(new HostPort("127.0.0.1", 0), new Health(), () -> "", operations)) {

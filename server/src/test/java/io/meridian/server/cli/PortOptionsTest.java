@@ -12,13 +12,14 @@ import io.meridian.control.operation.Outcome;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.HostPort;
 import io.meridian.router.listener.ClientTls;
-import io.meridian.server.Configs;
 import io.meridian.server.admin.AdminServer;
 import io.meridian.server.admin.Health;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.tls.CertificateAuthority;
 import io.meridian.server.tls.Certificates;
+import io.meridian.testkit.Configs;
+import io.meridian.time.NodeClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,8 +44,9 @@ final class PortOptionsTest {
         folder = temporary;
         CertificateAuthority.in(folder, "demo").issue("n", List.of("127.0.0.1"));
         config = config("tls: {folder: ., clients: required}");
-        OperationRegistry operations = new OperationRegistry(new Operators(
-                Optional.empty(), List.of(new Operator("ada", AccessToken.of("t"), Operation.Role.READ))));
+        OperationRegistry operations = new OperationRegistry(
+                new Operators(Optional.empty(), List.of(new Operator("ada", AccessToken.of("t"), Operation.Role.READ))),
+                NodeClock.ofSystem());
         operations.add("look", Operation.Role.READ, _ -> Outcome.done("seen"));
         ClientTls tls = Certificates.open(config.tls().orElseThrow()).forAdmin();
         server = AdminServer.start(new HostPort("127.0.0.1", 0), tls, new Health(), () -> "", operations);

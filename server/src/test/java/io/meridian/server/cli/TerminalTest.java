@@ -3,7 +3,7 @@ package io.meridian.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Program;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Operator;
 import io.meridian.metadata.AccessToken;
-import io.meridian.server.Configs;
+import io.meridian.testkit.Configs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.control.backup.BackupSettings;
-import io.meridian.server.Configs;
+import io.meridian.testkit.Configs;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -2,9 +2,12 @@
 package io.meridian.server.config;
 
 import io.meridian.server.config.schema.Setting;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Generates docs/configuration.md from the table of settings. */
+/** Generates docs/reference/settings.md from the table of settings. */
 final class ConfigurationPage {
     static final String EXAMPLE = """
         cluster: shop
@@ -52,7 +55,7 @@ final class ConfigurationPage {
 
         | | |
         |---|---|
-        | keys | Nested, or dotted as in the table below: `limits.maxmemory: 4GiB`. The two forms can be mixed |
+        | keys | Nested, or dotted as in the tables below: `limits.maxmemory: 4GiB`. The two forms can be mixed |
         | sizes | `512MiB`, `1.5GiB`, `1Gi`, `256mb`, in either case; no unit means bytes. As in `redis.conf`, `k`, `m`, `g` and `t` alone are powers of 1000; all other units are powers of 1024 |
         | durations | A number with `ms`, `s`, `m`, `h` or `d`: `500ms`, `1.5h` |
         | booleans, choices | In either case: `FALSE`, `INFO`. `yes`, `no`, `on` and `off` are booleans too |
@@ -80,7 +83,18 @@ final class ConfigurationPage {
         A part in angle brackets stands for a name of your choice; *required* then applies to each such section.
         An alias is an earlier name that still works, also as an environment variable. Giving both names is an error.
         Release f06eacd9 knows only the alias, so keep using it while you may roll back to that release.
+        """;
 
+    /** The heading of the settings that are in no section of the file. It sorts before those sections. */
+    private static final String TOP_LEVEL = "Top level";
+
+    private static final Map<String, String> INTRODUCTIONS = Map.of("databases", """
+        These define configured databases, and take effect when a node restarts. They do not apply to a
+        [created database](../guides/databases.md), which you change with `bin/meridian database update`.
+
+        """);
+
+    private static final String TABLE = """
         | setting | expects | default | description |
         |---|---|---|---|
         """;
@@ -107,11 +121,25 @@ final class ConfigurationPage {
     private ConfigurationPage() {}
 
     static String markdown() {
-        String settings = Settings.ALL.stream().map(ConfigurationPage::row).collect(Collectors.joining());
+        Map<String, List<Setting<?>>> sections = Settings.ALL.stream()
+                .collect(Collectors.groupingBy(ConfigurationPage::sectionOf, TreeMap::new, Collectors.toList()));
+        String settings = sections.entrySet().stream()
+                .map(section -> section(section.getKey(), section.getValue()))
+                .collect(Collectors.joining());
         String others = Environment.OTHERS.entrySet().stream()
                 .map(other -> "| `" + other.getKey() + "` | " + other.getValue() + " |\n")
                 .collect(Collectors.joining());
         return START + EXAMPLE + UNITS + settings + ENVIRONMENT + others + LINKS;
+    }
+
+    private static String sectionOf(Setting<?> setting) {
+        int dot = setting.name().indexOf('.');
+        return dot < 0 ? TOP_LEVEL : setting.name().substring(0, dot);
+    }
+
+    private static String section(String name, List<Setting<?>> settings) {
+        return "\n### " + name + "\n\n" + INTRODUCTIONS.getOrDefault(name, "") + TABLE
+                + settings.stream().map(ConfigurationPage::row).collect(Collectors.joining());
     }
 
     private static String row(Setting<?> setting) {

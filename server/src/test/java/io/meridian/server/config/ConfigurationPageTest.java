@@ -3,6 +3,8 @@ package io.meridian.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.ReferencePage;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,21 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Keeps docs/configuration.md in sync with the table of settings. {@code -Ddocs.update} rewrites the page. */
+/** Keeps docs/reference/settings.md in sync with the table of settings. {@code -Ddocs.update} rewrites the page. */
 final class ConfigurationPageTest {
-    // Surefire runs in the module's directory.
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
-
     @Test
     void pageMatchesTheTableOfSettings() throws IOException {
-        String expected = ConfigurationPage.markdown();
-        if (System.getProperty("docs.update") != null) {
-            Files.writeString(PAGE, expected);
-        }
-
-        assertThat(Files.readString(PAGE))
-                .as("docs/configuration.md; rewrite it with -Ddocs.update")
-                .isEqualTo(expected);
+        ReferencePage.check("settings.md", ConfigurationPage.markdown());
     }
 
     /**
@@ -36,7 +28,7 @@ final class ConfigurationPageTest {
     void compatibilityPageShowsTheActualDefaultLimits() throws IOException {
         Pattern row = Pattern.compile("\\| [^|]+ \\| ([0-9,]+)( [KM]iB)? \\| `(limits\\.[a-z-]+)`[^|]*\\|");
 
-        List<Matcher> rows = Files.readString(PAGE.resolveSibling("compatibility.md"))
+        List<Matcher> rows = Files.readString(SourceTree.ROOT.resolve("docs/reference/commands.md"))
                 .lines()
                 .map(row::matcher)
                 .filter(Matcher::matches)

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.control.backup.BackupSettings;
 import io.meridian.metadata.AccessToken;
-import io.meridian.server.Configs;
+import io.meridian.testkit.Configs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

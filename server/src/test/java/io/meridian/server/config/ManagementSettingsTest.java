@@ -8,7 +8,7 @@ import io.meridian.management.identity.Account;
 import io.meridian.management.plan.Plans;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.LimitsRecord;
-import io.meridian.server.Configs;
+import io.meridian.testkit.Configs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ package io.meridian.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.server.Configs;
+import io.meridian.testkit.Configs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -4,13 +4,11 @@ package io.meridian.server.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.edge.common.EdgeEvent;
-import io.meridian.edge.common.EdgeGauge;
 import io.meridian.router.listener.Proxies;
 import io.meridian.server.config.ConfigException;
-import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.Values;
 import io.meridian.server.node.StartException;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class EdgeConfigTest {
-    private static final Path PAGE = Path.of("..", "docs", "edge.md");
+    private static final Path PAGE = SourceTree.ROOT.resolve("docs/guides/edge.md");
 
     @TempDir
     private Path folder;
@@ -127,27 +125,5 @@ final class EdgeConfigTest {
         assertThat(config.originAuthorities()).hasValue(folder.resolve("authority.pem"));
         assertThat(config.tls().orElseThrow().key()).isEqualTo(folder.resolve("edge-key.pem"));
         assertThat(config.respProxies().mode()).isEqualTo(Proxies.Mode.PROXY_PROTOCOL);
-    }
-
-    @Test
-    void thePageListsEverySettingWithItsDefaultAndEveryMetric() throws IOException {
-        String page = Files.readString(PAGE);
-
-        for (Setting<?> setting : EdgeSchema.ALL) {
-            assertThat(page.lines()
-                            .filter(line -> line.startsWith("| `" + setting.name() + "` |"))
-                            .findFirst())
-                    .as(setting.name())
-                    .hasValueSatisfying(row -> assertThat(row)
-                            .contains(setting.defaultValue()
-                                    .map("| `%s` |"::formatted)
-                                    .orElse("|")));
-        }
-        for (EdgeEvent event : EdgeEvent.values()) {
-            assertThat(page).contains("`meridian_edge_" + event.metric().replace('.', '_') + "_total`");
-        }
-        for (EdgeGauge gauge : EdgeGauge.values()) {
-            assertThat(page).contains("`meridian_edge_" + gauge.metric().replace('.', '_') + "`");
-        }
     }
 }

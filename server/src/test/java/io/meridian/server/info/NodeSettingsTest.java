@@ -16,10 +16,11 @@ import io.meridian.router.Sessions;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.common.Environment;
 import io.meridian.router.stats.SlowLog;
-import io.meridian.server.Configs;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.memory.MemoryRules;
+import io.meridian.testkit.Configs;
+import io.meridian.time.NodeClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,9 @@ class NodeSettingsTest {
                 ConfigLoader.parse("node.yaml", yaml, folder, Map.of()).config();
         limits = new LiveLimits(config, HEAP);
         Sessions sessions = new Sessions(
-                List.of(), new Credentials(config.databases().newCatalog(), AllCommands.TABLE), Environment.SYSTEM);
+                List.of(),
+                new Credentials(config.databases().newCatalog(), AllCommands.TABLE),
+                Environment.of(NodeClock.ofSystem()));
         settings = new NodeSettings(config, limits, slow, () -> sessions);
     }
 
@@ -302,7 +305,12 @@ class NodeSettingsTest {
     }
 
     private static String text(RespValue value) {
-        return io.meridian.server.testing.Client.text(value);
+        return switch (value) {
+            case RespValue.Status status -> status.text().toString();
+            case RespValue.Bulk bulk -> bulk.bytes().toString();
+            case RespValue.Failure failure -> "-" + failure.line();
+            default -> throw new AssertionError("unexpected reply: " + value);
+        };
     }
 
     private static Map<String, String> pairs(RespValue reply) {

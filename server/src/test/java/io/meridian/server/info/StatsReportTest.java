@@ -4,17 +4,19 @@ package io.meridian.server.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.family.AllCommands;
+import io.meridian.router.common.Environment;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.Traffic;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StatsReportTest {
-    private final Counters counters = new Counters(AllCommands.TABLE);
+    private final Counters counters = new Counters(AllCommands.TABLE, Environment.of(NodeClock.ofSystem()));
     private final AtomicLong read = new AtomicLong();
-    private final StatsReport report =
-            new StatsReport(List::of, counters, () -> new Traffic.Sum(read.get(), 0, 0, 0, 0, 0, 0, 0, 0, 0));
+    private final StatsReport report = new StatsReport(
+            List::of, counters, () -> new Traffic.Sum(read.get(), 0, 0, 0, 0, 0, 0, 0, 0, 0), NodeClock.ofSystem());
 
     @Test
     void closedConnectionsStillCountAsReceived() {

@@ -4,10 +4,10 @@ package io.meridian.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.meridian.server.Configs;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.files.IdentityFile;
+import io.meridian.testkit.Configs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

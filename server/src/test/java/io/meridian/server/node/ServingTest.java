@@ -4,9 +4,10 @@ package io.meridian.server.node;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.meridian.control.controller.Discovery;
-import io.meridian.server.Configs;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.testkit.Configs;
+import io.meridian.time.NodeClock;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ final class ServingTest {
             String yaml = Configs.singleNode("us-1", data).replace("peer: \"127.0.0.1:0", port);
             NodeConfig config =
                     ConfigLoader.parse("node.yaml", yaml, folder, Map.of()).config();
-            SharedResources shared = SharedResources.of(config);
+            SharedResources shared = SharedResources.of(config, NodeClock.ofSystem());
             try {
                 assertThatIOException()
                         .isThrownBy(() -> Serving.start(
@@ -42,7 +43,7 @@ final class ServingTest {
                                         new Discovery.Found(config.topology(), false),
                                         Optional.empty(),
                                         shared,
-                                        Observability.none())
+                                        Observability.none(NodeClock.ofSystem()))
                                 .close())
                         .withMessageContaining("(listen.peer)");
             } finally {

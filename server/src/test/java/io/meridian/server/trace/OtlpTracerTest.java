@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.router.trace.Trace;
 import io.meridian.router.trace.Tracer;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.common.CompletableResultCode;

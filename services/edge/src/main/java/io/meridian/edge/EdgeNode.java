@@ -11,10 +11,12 @@ import io.meridian.edge.origin.Origins;
 import io.meridian.edge.resp.EdgeRespFrontend;
 import io.meridian.edge.rest.EdgeRestFrontend;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.router.common.Environment;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.stats.Counters;
+import io.meridian.time.NodeClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -43,6 +45,7 @@ public final class EdgeNode implements AutoCloseable {
     /** The ports, and the event loops that serve all connections. The caller shuts the loops down. */
     public record Ports(Port resp, Port rest, EventLoopGroup loops, Class<? extends ServerChannel> channelType) {}
 
+    private final NodeClock clock;
     private final EdgeSettings settings;
     private final Ports ports;
     private final EdgeCounters counters = new EdgeCounters();
@@ -55,11 +58,13 @@ public final class EdgeNode implements AutoCloseable {
     private @Nullable ClientPort respPort;
     private @Nullable ClientPort restPort;
 
-    private EdgeNode(EdgeSettings settings, List<X509Certificate> authorities, Ports ports) throws IOException {
+    private EdgeNode(EdgeSettings settings, List<X509Certificate> authorities, Ports ports, NodeClock clock)
+            throws IOException {
+        this.clock = clock;
         this.settings = settings;
         this.ports = ports;
         this.origins =
-                new Origins(settings, authorities, counters, ports.loops().next());
+                new Origins(settings, authorities, counters, ports.loops().next(), clock);
         this.health = new EdgeHealth(origins::wasAvailable);
         closing.push(origins::close);
     }
@@ -70,9 +75,9 @@ public final class EdgeNode implements AutoCloseable {
      * @param authorities the CAs that sign the origins' certificates; empty for the JDK's trust store
      * @throws BindException if a port is in use
      */
-    public static EdgeNode start(EdgeSettings settings, List<X509Certificate> authorities, Ports ports)
+    public static EdgeNode start(EdgeSettings settings, List<X509Certificate> authorities, Ports ports, NodeClock clock)
             throws IOException {
-        EdgeNode node = new EdgeNode(settings, authorities, ports);
+        EdgeNode node = new EdgeNode(settings, authorities, ports, clock);
         try {
             node.origins.awaitFirstProbes();
             node.startParts();
@@ -84,10 +89,10 @@ public final class EdgeNode implements AutoCloseable {
     }
 
     private void startParts() throws BindException {
-        EdgeCache cache = new EdgeCache(origins, settings, counters, ports.loops());
+        EdgeCache cache = new EdgeCache(origins, settings, counters, ports.loops(), clock);
         closing.push(cache::close);
 
-        serveResp(new EdgeRespFrontend(settings, AllCommands.TABLE, origins, cache, counters));
+        serveResp(new EdgeRespFrontend(settings, AllCommands.TABLE, origins, cache, counters, clock));
 
         serveRest(new EdgeRestFrontend(
                 settings,
@@ -96,7 +101,8 @@ public final class EdgeNode implements AutoCloseable {
                 cache,
                 counters,
                 ports.rest().clients().proxies(),
-                health));
+                health,
+                clock));
     }
 
     private void serveResp(Frontend frontend) throws BindException {
@@ -122,8 +128,9 @@ public final class EdgeNode implements AutoCloseable {
                 port.tls(),
                 port.clients().proxies(),
                 settings::connectionsMax,
-                new Counters(AllCommands.TABLE),
-                frontend.protocol());
+                new Counters(AllCommands.TABLE, Environment.of(clock)),
+                frontend.protocol(),
+                clock);
         closing.push(bound::close);
         frontends.put(bound, frontend);
         return bound;
@@ -153,10 +160,10 @@ public final class EdgeNode implements AutoCloseable {
     @Override
     public synchronized void close() {
         health.markStopping();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS);
+        long deadline = clock.nanos() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS);
         frontends.forEach((port, frontend) -> port.stopReading(frontend::drain));
         for (ClientPort port : frontends.keySet()) {
-            port.open().newCloseFuture().awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            port.open().newCloseFuture().awaitUninterruptibly(deadline - clock.nanos(), TimeUnit.NANOSECONDS);
         }
         frontends.clear();
         while (!closing.isEmpty()) {

@@ -35,13 +35,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request whose document is cached is translated on its event loop. Compilation and introspection run on the
  * threads for long reads, where databases take turns.
+ *
+ * <p>Limit (graphql): Requests of a database that wait for parsing | About {LongReads.WAITING_MAX} | 429; nothing runs
  */
 public final class GraphqlApi implements Dialect {
     private static final long CACHE_BYTES = 32L << 20;
+    /**
+     * Limit (graphql): Cached documents | {CACHE_BYTES_PER_DATABASE} per database, and {CACHE_BYTES} per node | They
+     * are parsed again
+     */
     private static final long CACHE_BYTES_PER_DATABASE = 2L << 20;
 
-    // The request budget counts only the body, so reusing a variable must not make the commands much larger than that.
+    /**
+     * Limit (graphql): Arguments, counting each use of a variable | {EXPANSION_FACTOR} times the body's size, plus
+     * {EXPANSION_BYTES} | 400; nothing runs
+     *
+     * <p>The request budget counts only the body, so reusing a variable must not make the commands much larger than
+     * that.
+     */
     private static final long EXPANSION_FACTOR = 4;
+
     private static final long EXPANSION_BYTES = 256 * 1024;
 
     private final CommandTable commands;

@@ -6,12 +6,12 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.meridian.engine.Bytes;
 import io.meridian.graphql.document.DocumentLimits;
 import io.meridian.graphql.document.InvalidRequestException;
 import io.meridian.graphql.document.InvalidRequestException.Code;
+import io.meridian.http.JsonLimits;
 import io.meridian.rest.message.RestLimits;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -30,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param variables each is a String, Long, Double, Boolean, List or null, or an empty Map in place of any object
  */
 record GraphqlRequest(String query, String operationName, Map<String, @Nullable Object> variables, boolean isGet) {
-    /** More than a document within its limits can define. */
+    /**
+     * Limit (graphql): Variables | {VARIABLES_MAX}, with {RestLimits.ARGS_MAX} values in all | 400; nothing runs
+     *
+     * <p>More than a document within its limits can define.
+     */
     private static final int VARIABLES_MAX = 5_000;
 
     private static final int DEPTH_MAX = 16;
@@ -38,16 +42,9 @@ record GraphqlRequest(String query, String operationName, Map<String, @Nullable 
     private static final int NUMBER_CHARS_MAX = 1_000;
     private static final Set<String> PARAMETERS = Set.of("query", "operationName", "variables");
 
-    /** Names are not interned, because the table would be shared by all databases. The body's size is limited. */
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(DEPTH_MAX)
-                    .maxNameLength(NAME_CHARS_MAX)
-                    .maxNumberLength(NUMBER_CHARS_MAX)
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .build())
-            .build();
+    private static final JsonLimits LIMITS =
+            new JsonLimits(DEPTH_MAX, JsonLimits.UNLIMITED, NAME_CHARS_MAX, NUMBER_CHARS_MAX, JsonLimits.UNLIMITED);
+    private static final JsonFactory JSON = LIMITS.factory().build();
 
     /** Throws {@link InvalidRequestException} if the body is malformed. Other members are ignored. */
     static GraphqlRequest parse(Bytes body) {

@@ -3,6 +3,7 @@ package io.meridian.kafka.group.shard;
 
 import io.meridian.engine.Bytes;
 import io.meridian.router.budget.SharedBudget;
+import io.meridian.time.NodeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests that wait for one shard. Thread-safe; one thread takes them. */
 final class Inbox {
+    /**
+     * Limit (coordinator): Requests that wait for a database's coordinator | {BYTES_MAX}; one write in flight |
+     * Repeated until the request timeout, then {@code COORDINATOR_NOT_AVAILABLE}
+     */
     private static final long BYTES_MAX = 32 << 20;
 
     /** What a request counts as, besides its bytes. */
@@ -22,6 +27,7 @@ final class Inbox {
     /** A batch ends at this size, so that its write is small enough for a full disk. */
     private static final int BATCH_BYTES = 64 << 10;
 
+    private final NodeClock clock;
     private final SharedBudget nodeBudget;
     private final int database;
 
@@ -37,13 +43,14 @@ final class Inbox {
         }
     }
 
-    Inbox(SharedBudget nodeBudget, int database) {
+    Inbox(SharedBudget nodeBudget, int database, NodeClock clock) {
+        this.clock = clock;
         this.nodeBudget = nodeBudget;
         this.database = database;
     }
 
     synchronized CompletableFuture<Bytes> add(Bytes request) {
-        Waiting added = new Waiting(request, System.nanoTime(), new CompletableFuture<>());
+        Waiting added = new Waiting(request, clock.nanos(), new CompletableFuture<>());
         if (isClosed || bytes + added.bytes() > BYTES_MAX || !nodeBudget.hasRoom(database)) {
             return CompletableFuture.failedFuture(
                     Errors.NOT_COORDINATOR.exception("the group coordinator is " + (isClosed ? "reloading" : "busy")));
@@ -76,10 +83,10 @@ final class Inbox {
     }
 
     private synchronized void await(long timeoutNanos) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeoutNanos;
+        long deadlineNanos = clock.nanos() + timeoutNanos;
         for (long left = timeoutNanos;
                 waiting.isEmpty() && !isClosed && left > 0;
-                left = deadlineNanos - System.nanoTime()) {
+                left = deadlineNanos - clock.nanos()) {
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
     }
@@ -95,7 +102,7 @@ final class Inbox {
 
     /** The time before which all requests that have arrived have also been taken. */
     synchronized long servedUntilNanos() {
-        return waiting.isEmpty() ? System.nanoTime() : waiting.element().arrivedNanos;
+        return waiting.isEmpty() ? clock.nanos() : waiting.element().arrivedNanos;
     }
 
     synchronized boolean isClosed() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.group.shard;
 
+import io.meridian.time.NodeClock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,10 @@ import org.apache.kafka.common.protocol.Errors;
  * have only a part, and only after the rebalance.
  */
 final class JoinBudget {
+    /**
+     * Limit (groups): JoinGroup requests, the last of each classic member | {BYTES_MAX} |
+     * {@code GROUP_MAX_SIZE_REACHED}
+     */
     static final long BYTES_MAX = 16 << 20;
 
     /** What a member counts as, besides its request. */
@@ -24,16 +29,19 @@ final class JoinBudget {
     private static final int RECOUNT_MEMBERS_MIN = 64;
     private static final long RECOUNT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
+    private final NodeClock clock;
     private final Function<String, Set<String>> membersOf;
     private final Map<Member, Integer> members = new HashMap<>();
     private long bytes;
     private int membersAtRecount;
-    private long recountNanos = System.nanoTime() - RECOUNT_NANOS_MIN;
+    private long recountNanos;
 
     private record Member(String group, String id) {}
 
     /** @param membersOf returns the ids of a group's members, because the shard does not report that one has left */
-    JoinBudget(Function<String, Set<String>> membersOf) {
+    JoinBudget(Function<String, Set<String>> membersOf, NodeClock clock) {
+        this.clock = clock;
+        this.recountNanos = clock.nanos() - RECOUNT_NANOS_MIN;
         this.membersOf = membersOf;
     }
 
@@ -76,7 +84,7 @@ final class JoinBudget {
     }
 
     private void recount() {
-        if (System.nanoTime() - recountNanos < RECOUNT_NANOS_MIN) {
+        if (clock.nanos() - recountNanos < RECOUNT_NANOS_MIN) {
             return;
         }
         Map<String, Set<String>> current = new HashMap<>();
@@ -88,6 +96,6 @@ final class JoinBudget {
             }
         }
         membersAtRecount = members.size();
-        recountNanos = System.nanoTime();
+        recountNanos = clock.nanos();
     }
 }

@@ -4,6 +4,7 @@ package io.meridian.kafka.group.shard;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.topic.group.CoordinatorOperations.GroupRecords;
 import io.meridian.engine.topic.group.GroupRecord;
+import io.meridian.time.NodeClock;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,11 +66,11 @@ final class Shard implements AutoCloseable {
     private static final long ITEM_BYTES = 512;
     private static final long BYTES_PER_STORED_BYTE = 4;
 
-    private final ShardTimers timers = new ShardTimers();
+    private final ShardTimers timers;
     private final RegexTasks regexes = new RegexTasks();
-    private final GroupCoordinatorShard kafka = ShardConfig.newShard(timers, regexes);
+    private final GroupCoordinatorShard kafka;
     private final Set<String> groups = new HashSet<>();
-    private final JoinBudget joins = new JoinBudget(this::classicMembersOf);
+    private final JoinBudget joins;
 
     /** Ends a member's JoinGroup or SyncGroup that waits for a rebalance. */
     private final Map<Waiter, Runnable> waiting = new HashMap<>();
@@ -81,6 +82,12 @@ final class Shard implements AutoCloseable {
 
     private TopicsImage topics = TopicsImage.NONE;
     private Round round = new Round();
+
+    Shard(NodeClock clock) {
+        this.joins = new JoinBudget(this::classicMembersOf, clock);
+        this.timers = new ShardTimers(clock);
+        this.kafka = ShardConfig.newShard(timers, regexes);
+    }
 
     private record Waiter(short apiKey, String group, String member) {}
 

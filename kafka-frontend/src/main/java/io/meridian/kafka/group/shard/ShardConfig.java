@@ -27,6 +27,10 @@ import org.slf4j.helpers.NOPLogger;
 
 /** Builds Kafka's shards, with its defaults except where stated. */
 final class ShardConfig {
+    /**
+     * Limit (groups): Members | {GROUP_MEMBERS_MAX} per group; {Shard.TIMERS_MAX} session and rebalance timers, of
+     * which a member has one or two | {@code GROUP_MAX_SIZE_REACHED}
+     */
     private static final int GROUP_MEMBERS_MAX = 1_000;
 
     /** The shard's periodic tasks. The engine expires groups, and nobody reads the shard's metrics. */

@@ -17,6 +17,7 @@ import io.meridian.engine.topic.group.GroupRecord;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.leader.Leadership;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
@@ -58,11 +58,16 @@ final class ShardLoop {
     /** After a failure that a client can repeat at will, the next shard waits for this long. */
     private static final long PENALTY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A database that is out of time still gets a round after this long, or after a multiple of its last one. */
+    /**
+     * Limit (coordinator): Time of a coordinator | The database's [time
+     * budget](../concepts/isolation.md#time-budgets) | It pauses after each batch of requests, for up to
+     * {THROTTLE_NANOS} or {THROTTLE_ROUNDS} times that batch's time. Sessions do not expire while their heartbeats wait
+     */
     private static final long THROTTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int THROTTLE_ROUNDS = 5;
 
+    private final NodeClock clock;
     private final Leadership leadership;
     private final ShardWorkers workers;
     private final Inbox inbox;
@@ -70,11 +75,13 @@ final class ShardLoop {
     private final Map<Long, CompletableFuture<Bytes>> unanswered = new ConcurrentHashMap<>();
     private long lastCall;
     private long fence;
-    private long writtenNanos = System.nanoTime();
+    private long writtenNanos;
     // The workers' time that has not been charged yet.
     private final AtomicLong workNanos = new AtomicLong();
 
     ShardLoop(Leadership leadership, ShardWorkers workers, Inbox inbox, ShardMemory memory) {
+        this.clock = leadership.clock();
+        this.writtenNanos = clock.nanos();
         this.leadership = leadership;
         this.workers = workers;
         this.inbox = inbox;
@@ -92,7 +99,7 @@ final class ShardLoop {
                 throw ShardMemory.exhausted();
             }
             fence = leadership.run(new ClaimGroups());
-            try (Shard shard = onWorker(Shard::new)) {
+            try (Shard shard = onWorker(() -> new Shard(clock))) {
                 if (load(shard)) {
                     serve(shard);
                 }
@@ -129,7 +136,7 @@ final class ShardLoop {
             unanswered.values().forEach(response -> response.completeExceptionally(unknown));
         }
         if (isRepeatable) {
-            LockSupport.parkNanos(PENALTY_NANOS);
+            clock.park(PENALTY_NANOS);
         }
     }
 
@@ -160,8 +167,8 @@ final class ShardLoop {
     }
 
     private void serve(Shard shard) throws InterruptedException {
-        long usedNanos = System.nanoTime();
-        while (!inbox.isClosed() && (shard.timers().size() > 0 || System.nanoTime() - usedNanos < IDLE_NANOS)) {
+        long usedNanos = clock.nanos();
+        while (!inbox.isClosed() && (shard.timers().size() > 0 || clock.nanos() - usedNanos < IDLE_NANOS)) {
             List<ShardCall> calls = inbox.take(Math.min(shard.timers().nanosUntilDue(), LEADERSHIP_CHECK_NANOS));
             if (!leadership.isCurrent()) {
                 calls.forEach(call -> call.response().completeExceptionally(Errors.NOT_COORDINATOR.exception()));
@@ -170,7 +177,7 @@ final class ShardLoop {
             if (!calls.isEmpty() || shard.timers().nanosUntilDue() == 0) {
                 runRound(shard, calls);
                 chargeTime();
-                usedNanos = System.nanoTime();
+                usedNanos = clock.nanos();
             }
         }
     }
@@ -180,13 +187,13 @@ final class ShardLoop {
         long nanos = workNanos.getAndSet(0);
         long waitNanos = leadership.chargeTime(nanos);
         // Requests wait in the inbox meanwhile, where they keep their members' sessions alive.
-        LockSupport.parkNanos(Math.min(waitNanos, Math.max(THROTTLE_NANOS, THROTTLE_ROUNDS * nanos)));
+        clock.park(Math.min(waitNanos, Math.max(THROTTLE_NANOS, THROTTLE_ROUNDS * nanos)));
     }
 
     private void runRound(Shard shard, List<ShardCall> calls) {
         // A session must not time out while its heartbeat waits in the inbox.
         long servedNanos = inbox.servedUntilNanos();
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanos();
         // Commits need no fresh list of topics, and their write confirms the claim.
         boolean confirmsFirst = calls.isEmpty() || !calls.stream().allMatch(ShardCall::isCommit);
         TopicsImage topics;
@@ -273,11 +280,11 @@ final class ShardLoop {
 
     private <T> T onWorker(Supplier<T> task) {
         return workers.run(leadership.tenant(), () -> {
-            long startNanos = System.nanoTime();
+            long startNanos = clock.nanos();
             try {
                 return task.get();
             } finally {
-                workNanos.addAndGet(System.nanoTime() - startNanos);
+                workNanos.addAndGet(clock.nanos() - startNanos);
             }
         });
     }

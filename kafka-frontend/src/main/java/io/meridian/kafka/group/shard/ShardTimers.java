@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.group.shard;
 
+import io.meridian.time.NodeClock;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,10 +13,16 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
 
 /** A shard's timeouts: of sessions and of rebalances. Its loop runs them. */
 final class ShardTimers implements CoordinatorTimer<CoordinatorRecord> {
-    private final long originNanos = System.nanoTime();
+    private final NodeClock clock;
+    private final long originNanos;
     private final Map<String, Timer> byKey = new HashMap<>();
     private final TreeSet<Timer> byDeadline =
             new TreeSet<>(Comparator.comparingLong(Timer::dueNanos).thenComparing(Timer::key));
+
+    ShardTimers(NodeClock clock) {
+        this.clock = clock;
+        this.originNanos = clock.nanos();
+    }
 
     /** @param dueNanos since the origin */
     private record Timer(String key, long dueNanos, TimeoutOperation<CoordinatorRecord> operation) {}
@@ -81,6 +88,6 @@ final class ShardTimers implements CoordinatorTimer<CoordinatorRecord> {
     }
 
     private long nowNanos() {
-        return System.nanoTime() - originNanos;
+        return clock.nanos() - originNanos;
     }
 }

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.topic.group.CoordinatorOperations.TopicsVersion;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
+import io.meridian.time.NodeClock;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -39,18 +40,20 @@ final class ShardWarmUp {
 
     private static final int CONSUMER_VERSION = 1;
 
+    private final NodeClock clock;
     private final Shard shard;
 
-    private ShardWarmUp(Shard shard) {
+    private ShardWarmUp(Shard shard, NodeClock clock) {
+        this.clock = clock;
         this.shard = shard;
     }
 
     /** Returns the responses. */
-    static List<ApiMessage> run() {
-        try (Shard shard = new Shard()) {
+    static List<ApiMessage> run(NodeClock clock) {
+        try (Shard shard = new Shard(clock)) {
             Topic topic = new Topic(NAME, new Topic.Id(1, 1), 1, TopicConfig.DEFAULT, 0);
             shard.start(new TopicsImage(new TopicsVersion(0, 1), List.of(topic)));
-            return new ShardWarmUp(shard).runMembers();
+            return new ShardWarmUp(shard, clock).runMembers();
         }
     }
 
@@ -104,7 +107,7 @@ final class ShardWarmUp {
                 Optional.empty()));
         CompletableFuture<Bytes> result = new CompletableFuture<>();
         shard.run(ShardCall.of(encoded, result));
-        shard.runTimers(System.nanoTime());
+        shard.runTimers(clock.nanos());
         shard.finishRound();
         return ShardRequest.decode(
                 response, ShardRequest.Response.CODEC.decode(result.resultNow()).body(), version);

@@ -15,6 +15,10 @@ import java.util.function.Supplier;
  * and holds no carrier of the virtual threads. Thread-safe.
  */
 final class ShardWorkers implements AutoCloseable {
+    /**
+     * Limit (coordinator): Threads of all coordinators of a node | {THREADS_MAX}; {TENANT_THREADS_MAX} for all
+     * databases of one owner | The owner's databases take turns
+     */
     static final int THREADS_MAX = 16;
 
     /** A database uses one thread at a time, but a tenant may have any number of databases. */

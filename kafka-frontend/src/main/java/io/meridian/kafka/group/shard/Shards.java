@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.kafka.leader.LeaderService;
 import io.meridian.kafka.leader.Leadership;
 import io.meridian.router.budget.SharedBudget;
+import io.meridian.time.NodeClock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,17 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Runs a shard for each database whose consumer groups are in use and whose main group this node leads. */
 public final class Shards implements LeaderService, AutoCloseable {
+    /**
+     * Limit (coordinator): Heap of all coordinators of a node, by an estimate | 1/{HEAP_DIVISOR} of the heap. A created
+     * database may use more than 1/{SharedBudget.SHARES} of that while a quarter is free | New members and groups get
+     * {@code COORDINATOR_NOT_AVAILABLE}. A coordinator that still grows is unloaded: once less than
+     * 1/{ShardMemory.SHARES} of the budget is free if it is above its share, otherwise at twice the budget
+     *
+     * <p>Limit (coordinator): Requests that wait for all coordinators of a node | 1/{HEAP_DIVISOR * 2} of the heap,
+     * shared likewise | Repeated until the request timeout
+     */
+    private static final int HEAP_DIVISOR = 16;
+
     public static final String SERVICE = "groups";
 
     private final ShardWorkers workers = new ShardWorkers();
@@ -26,14 +38,14 @@ public final class Shards implements LeaderService, AutoCloseable {
     private boolean isClosed;
 
     public Shards() {
-        long budgetBytes = Runtime.getRuntime().maxMemory() / 16;
+        long budgetBytes = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
         this.shardMemory = new SharedBudget(budgetBytes);
         this.inboxMemory = new SharedBudget(budgetBytes / 2);
     }
 
     /** Loads the classes that shards need. Blocks. */
-    public static void warmUp() {
-        var _ = ShardWarmUp.run();
+    public static void warmUp(NodeClock clock) {
+        var _ = ShardWarmUp.run(clock);
     }
 
     @Override
@@ -50,7 +62,10 @@ public final class Shards implements LeaderService, AutoCloseable {
         }
         return Optional.of(loops.computeIfAbsent(leadership.database(), database -> {
             ShardLoop loop = new ShardLoop(
-                    leadership, workers, new Inbox(inboxMemory, database), new ShardMemory(shardMemory, database));
+                    leadership,
+                    workers,
+                    new Inbox(inboxMemory, database, leadership.clock()),
+                    new ShardMemory(shardMemory, database));
             Thread.ofVirtual().name("kafka-groups").start(() -> {
                 try {
                     loop.run();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.router.budget.SharedBudget;
+import io.meridian.time.NodeClock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,8 +45,8 @@ class ShardMemoryTest {
 
     @Test
     void inboxesShareABudgetAndReturnIt() {
-        Inbox first = new Inbox(budget, 0);
-        Inbox second = new Inbox(budget, 1);
+        Inbox first = new Inbox(budget, 0, NodeClock.ofSystem());
+        Inbox second = new Inbox(budget, 1, NodeClock.ofSystem());
         assertThat(first.add(Bytes.of(new byte[8_000]))).isNotDone();
         assertThat(second.add(Bytes.EMPTY)).isCompletedExceptionally();
 

@@ -3,6 +3,7 @@ package io.meridian.kafka.group.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.time.NodeClock;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ShardWarmUpTest {
     @Test
     void everyRequestSucceedsAndTheAssignorRuns() {
-        List<ApiMessage> responses = ShardWarmUp.run();
+        List<ApiMessage> responses = ShardWarmUp.run(NodeClock.ofSystem());
 
         assertThat(responses)
                 .allSatisfy(response -> assertThat(response.toString())

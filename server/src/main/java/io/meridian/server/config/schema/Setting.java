@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The definition of one setting.
+ * The definition of one setting, which a {@link SettingTable} declares.
  *
  * @param name the dotted path in the file; a part in angle brackets matches any name
  * @param defaultValue the text used if the setting is absent; empty for none
@@ -24,7 +24,7 @@ public record Setting<T>(
     private static final String ENVIRONMENT_PREFIX = "MERIDIAN_";
 
     /** This setting, also accepted under an earlier last part of its name. */
-    public Setting<T> withAlias(String lastPart) {
+    Setting<T> withAlias(String lastPart) {
         String earlier = name.substring(0, name.lastIndexOf('.') + 1) + lastPart;
         return new Setting<>(name, type, defaultValue, isRequired, Optional.of(earlier), doc);
     }
@@ -57,17 +57,5 @@ public record Setting<T>(
             path = start < 0 ? path : path.substring(0, start) + one + path.substring(path.indexOf('>', start) + 1);
         }
         return path;
-    }
-
-    public static <T> Setting<T> required(String name, SettingType<T> type, String doc) {
-        return new Setting<>(name, type, Optional.empty(), true, Optional.empty(), doc);
-    }
-
-    public static <T> Setting<T> optional(String name, SettingType<T> type, String doc) {
-        return new Setting<>(name, type, Optional.empty(), false, Optional.empty(), doc);
-    }
-
-    public static <T> Setting<T> withDefault(String name, SettingType<T> type, String defaultValue, String doc) {
-        return new Setting<>(name, type, Optional.of(defaultValue), false, Optional.empty(), doc);
     }
 }

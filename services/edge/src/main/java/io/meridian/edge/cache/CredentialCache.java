@@ -23,10 +23,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * One credential's part of the cache, from its first read until it is idle, refused or reset. Safe for any thread; the
  * link's events and all waiting happen on its loop.
+ *
+ * <p>Limit (edge-cache): Cached keys of one credential | {TrackedKeys.KEYS_MAX}, as for {@code CLIENT TRACKING} | The
+ * origin invalidates the oldest
  */
 final class CredentialCache {
     static final long IDLE_MILLIS = 120_000;
 
+    /**
+     * Limit (edge-cache): Reads that wait for an origin | {WAITING_BYTES_MAX} per credential, or about 2,500 reads;
+     * {EdgeCache.WAITING_BYTES_MAX} in all | They pass through
+     */
     private static final long WAITING_BYTES_MAX = 2 << 20;
     /** The heap overhead of a waiting read and its fill. */
     private static final int MISS_BYTES = 512;

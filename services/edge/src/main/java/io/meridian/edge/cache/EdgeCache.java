@@ -11,6 +11,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
+import io.meridian.time.NodeClock;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
@@ -27,7 +28,12 @@ import org.jspecify.annotations.Nullable;
  * Whenever a limit is reached, reads bypass the cache instead of waiting or failing. Safe for any thread.
  */
 public final class EdgeCache implements AutoCloseable {
+    /**
+     * Limit (edge-cache): Cache links | {LINKS_MAX}; {Databases.LINKS_MAX} per database; credentials of
+     * {LoginLimits.CREDENTIAL_BYTES_MAX} | Further credentials pass through. No link is closed for them
+     */
     private static final int LINKS_MAX = 4_096;
+
     private static final long WAITING_BYTES_MAX = 16 << 20;
 
     private final CacheContext context;
@@ -37,8 +43,9 @@ public final class EdgeCache implements AutoCloseable {
     private final Map<Credential, CredentialCache> credentials = new ConcurrentHashMap<>();
     private boolean isClosed;
 
-    public EdgeCache(Origins origins, EdgeSettings settings, EdgeCounters counters, EventLoopGroup loops) {
-        this(origins, settings, counters, loops, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    public EdgeCache(
+            Origins origins, EdgeSettings settings, EdgeCounters counters, EventLoopGroup loops, NodeClock clock) {
+        this(origins, settings, counters, loops, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanos()));
     }
 
     EdgeCache(

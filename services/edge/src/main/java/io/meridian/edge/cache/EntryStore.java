@@ -17,8 +17,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of all credentials, within one memory limit. While several databases have links, none keeps more than
  * three quarters of it. Safe for any thread.
+ *
+ * <p>Limit (edge-cache): Entries, with about 1 KiB of overhead each | [{@code cache-size}](edge-settings.md) | Those
+ * read least often are evicted
+ *
+ * <p>Limit (edge-cache): Entries of one database, while another has a cache link | Three quarters of
+ * {@code cache-size} | It evicts its own
  */
 final class EntryStore {
+    /**
+     * Limit (edge-cache): Entry | A reply of {Fill.REPLY_BYTES_MAX}; 1/{ENTRY_DIVISOR} of {@code cache-size} | That
+     * read passes through for {OVERSIZED_TTL}
+     */
+    private static final int ENTRY_DIVISOR = 8;
+
     /** The number of entries that one task of an event loop removes. */
     private static final int REMOVALS_PER_TASK = 512;
 
@@ -40,7 +52,7 @@ final class EntryStore {
     EntryStore(long bytesMax, Databases databases, EdgeCounters counters, LongSupplier clockMillis) {
         this.databases = databases;
         this.counters = counters;
-        this.entryBytesMax = bytesMax / 8;
+        this.entryBytesMax = bytesMax / ENTRY_DIVISOR;
         this.shareBytesMax = bytesMax / 4 * 3;
         // Maintenance runs on the calling thread, because waking another one would cost more than a hit does.
         this.entries = Caffeine.newBuilder()

@@ -13,7 +13,7 @@ import io.meridian.router.edge.protocol.LinkGrant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a reply meets a read's consistency level; see docs/consistency.md.
+ * Decides whether a reply meets a read's consistency level; see docs/concepts/consistency.md.
  *
  * <p>A reply that was read at position i, and not invalidated up to the progress H, is right for every state from i to
  * the later of i and H. It may be served if one of those states is new enough for the session and the staleness bound.

@@ -22,7 +22,13 @@ final class LoginLimits {
     static final int FAILURES_PER_ADDRESS_MAX = 32;
     static final Duration PENALTY = Duration.ofSeconds(5);
 
+    /**
+     * Limit (edge-cache): First logins of cache links | {CONCURRENT_MAX} at a time; per client address,
+     * {FAILURES_PER_ADDRESS_MAX} that fail or are under way in {PENALTY}; one in {PENALTY} for a refused credential |
+     * The reads pass through
+     */
     private static final int CONCURRENT_MAX = 128;
+
     private static final int CREDENTIAL_BYTES_MAX = 4_096;
     private static final int REMEMBERED_MAX = 10_000;
 

@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What makes two reads equal: the credential, the numbered database, the command and its arguments. Immutable. */
 final class ReadKey {
+    /**
+     * Limit (edge-cache): Cached command line | {LINE_BYTES_MAX}, counting {Args.ARG_BYTES} per argument | It passes
+     * through
+     */
     private static final long LINE_BYTES_MAX = 64 << 10;
+
     private static final SipHash HASH = SipHash.seeded(new SecureRandom().nextLong());
 
     // Compared by identity, so that nothing but the credential's own link can have filled an equal key.

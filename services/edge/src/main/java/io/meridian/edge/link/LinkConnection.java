@@ -29,10 +29,17 @@ import org.slf4j.LoggerFactory;
 final class LinkConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
 
-    /** Longer than an origin's default request timeout, after which it replies with an error. */
+    /**
+     * Limit (edge-cache): Request on a cache link | {REPLY_TIMEOUT_MILLIS} | The link reconnects, and its reads pass
+     * through
+     *
+     * <p>Longer than an origin's default request timeout, after which it replies with an error.
+     */
     private static final long REPLY_TIMEOUT_MILLIS = 15_000;
 
-    /** A replica's time may lag behind its leader's by its staleness, up to this much; see docs/consistency.md. */
+    /**
+     * A replica's time may lag behind its leader's by its staleness, up to this much; see docs/concepts/consistency.md.
+     */
     private static final long CLOCK_LAG_MILLIS_MAX = 500;
 
     /** Receives a connection's events, until it calls {@link #close}. */

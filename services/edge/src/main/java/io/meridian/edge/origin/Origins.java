@@ -7,6 +7,7 @@ import io.meridian.edge.common.EdgeGauge;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.common.OriginAddress;
 import io.meridian.router.edge.protocol.EdgeHello;
+import io.meridian.time.NodeClock;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
@@ -38,13 +39,14 @@ public final class Origins implements LinkDialer, AutoCloseable {
     /** The least time between two probes that failures ask for. */
     private static final long EXTRA_PROBE_MILLIS = 100;
 
+    private final NodeClock clock;
     private final EdgeSettings settings;
     private final EdgeCounters counters;
     private final EventLoop probeLoop;
     private final Dialer dialer;
     private final List<Probe> probes;
     private final Future<?> ticking;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final CompletableFuture<@Nullable Void> probed = new CompletableFuture<>();
     private final AtomicBoolean isProbeRequested = new AtomicBoolean();
     /** The usable origins, the preferred one first. */
@@ -57,8 +59,15 @@ public final class Origins implements LinkDialer, AutoCloseable {
      *
      * @param authorities the CAs that sign the origins' certificates; empty for the JDK's trust store
      */
-    public Origins(EdgeSettings settings, List<X509Certificate> authorities, EdgeCounters counters, EventLoop probeLoop)
+    public Origins(
+            EdgeSettings settings,
+            List<X509Certificate> authorities,
+            EdgeCounters counters,
+            EventLoop probeLoop,
+            NodeClock clock)
             throws SSLException {
+        this.clock = clock;
+        this.startNanos = clock.nanos();
         this.settings = settings;
         this.counters = counters;
         this.probeLoop = probeLoop;
@@ -75,7 +84,7 @@ public final class Origins implements LinkDialer, AutoCloseable {
 
     private List<String> hello() {
         Map<String, Long> totals = Map.of(
-                "uptime-seconds", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
+                "uptime-seconds", TimeUnit.NANOSECONDS.toSeconds(clock.nanos() - startNanos),
                 "connections", counters.value(EdgeGauge.RESP_CONNECTIONS) + counters.value(EdgeGauge.REST_CONNECTIONS),
                 "hits", counters.total(EdgeEvent.HIT),
                 "misses", counters.total(EdgeEvent.MISS),

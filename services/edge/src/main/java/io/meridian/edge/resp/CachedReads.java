@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * reply there was no memory.
  */
 final class CachedReads {
+    /**
+     * Limit (edge-resp): Reads that wait for the cache | {READS_MAX}, and {BYTES_MAX} of arguments | Further commands
+     * wait
+     */
     private static final int READS_MAX = 1024;
+
     private static final long BYTES_MAX = 256 * 1024;
 
     /** The heap overhead of one item of a reply. */

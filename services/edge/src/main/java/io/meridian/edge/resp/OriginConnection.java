@@ -34,7 +34,12 @@ import org.jspecify.annotations.Nullable;
  * transaction. From then on the connection is <em>unfollowed</em>: everything passes through.
  */
 final class OriginConnection extends ByteToMessageDecoder {
-    /** The memory for unanswered commands: about 16,000 with short keys. */
+    /**
+     * Limit (edge-resp): Unanswered commands at the origin | {UNANSWERED_BYTES_MAX} of their keys, plus
+     * {SentCommand.OVERHEAD_BYTES} each; {UNAUTHENTICATED_BYTES_MAX} if unauthenticated | Further commands wait
+     *
+     * <p>That is about 16,000 commands with short keys.
+     */
     private static final long UNANSWERED_BYTES_MAX = 2 << 20;
 
     private static final long UNAUTHENTICATED_BYTES_MAX = 16 * 1024;

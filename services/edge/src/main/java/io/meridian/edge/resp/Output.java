@@ -10,7 +10,13 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what is written to a channel, so that a pipeline takes few buffers. Confined to the event loop. */
+/**
+ * Collects what is written to a channel, so that a pipeline takes few buffers. Confined to the event loop.
+ *
+ * <p>Limit (edge-resp): Unsent output, to the client or to its origin |
+ * {io.netty.channel.WriteBufferWaterMark.DEFAULT_HIGH_WATER_MARK:bytes}, plus one command or cached reply | The other
+ * side is not read. The origin applies its own limits to a slow subscriber
+ */
 final class Output {
     private static final int CHUNK_BYTES = 16 * 1024;
     /** Room for the length line and the line break of an argument. */

@@ -8,7 +8,10 @@ import java.util.List;
 
 /** What the commands queued since MULTI will change once EXEC runs them. Confined to the event loop. */
 final class QueuedCommands {
-    /** Beyond this, a transaction counts as a write to all keys. */
+    /**
+     * Limit (edge-resp): Written keys of a transaction | {KEY_BYTES_MAX} | {@code EXEC} drops all of the database's
+     * entries
+     */
     private static final long KEY_BYTES_MAX = 1 << 20;
 
     private record Change(int index, SentCommand.Passed command) {}

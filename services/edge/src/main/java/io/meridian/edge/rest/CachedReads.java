@@ -34,7 +34,11 @@ final class CachedReads implements Exchange {
     /** Larger responses are passed through, which streams them instead of building them in memory. */
     private static final long RESPONSE_BYTES_MAX = 4 << 20;
 
-    /** Bounds the replies that are fetched in vain if the response turns out to be too large. */
+    /**
+     * Limit (edge-http): Misses that one pipeline requests ahead | {EARLY_MAX} | The others wait
+     *
+     * <p>Bounds the replies that are fetched in vain if the response turns out to be too large.
+     */
     private static final int EARLY_MAX = 128;
 
     /** The client's side of the reads, which runs tasks on its event loop. */

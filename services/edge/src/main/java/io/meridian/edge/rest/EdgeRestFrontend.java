@@ -23,18 +23,39 @@ import io.meridian.router.common.RequestBudget;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.Proxies;
 import io.meridian.router.listener.WriteProgress;
+import io.meridian.time.NodeClock;
 import io.netty.channel.Channel;
 
-/** Serves the clients of an edge's REST port, over HTTP/1.1 and HTTP/2. */
+/**
+ * Serves the clients of an edge's REST port, over HTTP/1.1 and HTTP/2.
+ *
+ * <p>Limit (edge-http): Requests pipelined behind the current one | One read from the socket | Its socket is not read
+ */
 public final class EdgeRestFrontend implements Frontend {
-    /** The most that an origin can be set to accept. Lower limits are the origin's to enforce. */
+    /**
+     * Limit (edge-http): Headers of a request | {HEADER_BYTES_MAX}, within {HEADER_MILLIS_MAX}; the origin's limit
+     * applies to what passes through | 431; the client is disconnected
+     *
+     * <p>The most that an origin can be set to accept. Lower limits are the origin's to enforce.
+     */
     private static final int HEADER_BYTES_MAX = 32 * 1024;
 
     private static final long HEADER_MILLIS_MAX = 10_000;
     private static final long IDLE_MILLIS_MAX = 120_000;
+    /**
+     * Limit (edge-http): Buffered request bodies above {RequestBody.FREE_BYTES} |
+     * {BUFFERED_BODY_BYTES_MAX / RequestBody.COPIES} in total, and {@code limits.request-bytes} each | The body is
+     * streamed to the origin
+     */
     private static final long BUFFERED_BODY_BYTES_MAX = 32 << 20;
+    /**
+     * Limit (edge-http): Unread responses from the cache | {UNSENT_BYTES_MAX} of those above
+     * {UnsentResponseBudget.SMALL_BYTES_MAX}; {Http2Streams.UNSENT_BYTES_MAX} per HTTP/2 connection | Further reads
+     * pass through
+     */
     private static final long UNSENT_BYTES_MAX = 16 << 20;
 
+    private final NodeClock clock;
     private final RestLimits limits;
     private final Proxies proxies;
     private final HeadBudget heads;
@@ -51,7 +72,9 @@ public final class EdgeRestFrontend implements Frontend {
             EdgeCache cache,
             EdgeCounters counters,
             Proxies proxies,
-            EdgeHealth health) {
+            EdgeHealth health,
+            NodeClock clock) {
+        this.clock = clock;
         int bodyBytesMax = settings.requestBytesMax();
         // These bound only what the edge parses, so that it knows the keys of every write that it has buffered.
         this.limits = new RestLimits(
@@ -76,7 +99,7 @@ public final class EdgeRestFrontend implements Frontend {
 
     private void serve(Channel channel) {
         WriteProgress.relayInSmallSteps(channel);
-        Timeouts timeouts = new Timeouts(limits.headerMillisMax(), limits.idleMillisMax(), System::nanoTime);
+        Timeouts timeouts = new Timeouts(limits.headerMillisMax(), limits.idleMillisMax(), clock::nanos);
         channel.pipeline()
                 .addLast(timeouts)
                 .addLast(new HttpVersionSwitch(

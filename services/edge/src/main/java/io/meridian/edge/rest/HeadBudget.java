@@ -10,11 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the requests in progress, and the memory of their heads. A node keeps almost nothing of a request without a
  * valid token, but an edge cannot tell which those are. Thread-safe.
+ *
+ * <p>Limit (edge-http): Requests in progress, and so tunnels in use | One per HTTP/1.1 connection;
+ * {@code limits.connections} for all HTTP/2 streams | 429
  */
 final class HeadBudget {
     /** Ordinary heads need no budget, so that they cannot be crowded out. */
     private static final int FREE_BYTES = 8 * 1024;
 
+    /**
+     * Limit (edge-http): Request heads above {FREE_BYTES}; each header counts {HEADER_BYTES} more | {BYTES_MAX} in
+     * total | 429
+     */
     private static final long BYTES_MAX = 16 << 20;
 
     /** The heap overhead of one header. */

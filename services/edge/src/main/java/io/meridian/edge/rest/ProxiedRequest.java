@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes one request through a tunnel, and its response back, with backpressure in both directions. A request is sent
  * again only if it is repeatable, and the client has seen nothing of the response.
+ *
+ * <p>Limit (edge-http): Streamed bytes that the other side has not taken |
+ * {io.netty.channel.WriteBufferWaterMark.DEFAULT_HIGH_WATER_MARK:bytes} plus one read, per request and direction | The
+ * sender is not read. A client that reads nothing for {Timeouts.UNREAD_MILLIS_MAX} is disconnected
  */
 final class ProxiedRequest implements Exchange, Tunnel.Listener {
     private static final int ATTEMPTS_MAX = 3;

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * versions of {@code @upstash/redis} send one request late.
  */
 final class RecentPositions {
+    /**
+     * Limit (edge-http): Remembered session tokens | {CLIENTS_MAX} clients, with {POSITIONS_MAX} each | Rarely used
+     * clients, and the oldest tokens, are dropped
+     */
     private static final int CLIENTS_MAX = 10_000;
 
     /** Longer than a connection may be idle. */

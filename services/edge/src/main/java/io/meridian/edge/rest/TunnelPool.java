@@ -17,6 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * to the next. A tunnel is taken and returned on its own loop.
  */
 final class TunnelPool {
+    /**
+     * Limit (edge-http): Idle tunnels | {IDLE_PER_LOOP_MAX} per event loop, for {Tunnel.IDLE_SECONDS} | They are closed
+     */
     private static final int IDLE_PER_LOOP_MAX = 256;
 
     private final Origins origins;

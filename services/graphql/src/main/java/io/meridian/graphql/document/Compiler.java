@@ -44,7 +44,11 @@ import org.jspecify.annotations.Nullable;
  * its methods are too slow for an event loop.
  */
 public final class Compiler {
-    /** GraphiQL's query has less than a third of this. */
+    /**
+     * Limit (graphql): Result of introspection | {INTROSPECTION_VALUES_MAX} values | 400; nothing runs
+     *
+     * <p>GraphiQL's query has less than a third of this.
+     */
     private static final int INTROSPECTION_VALUES_MAX = 30_000;
 
     /** Enough for the deepest document within {@link DocumentLimits}, and too little to overflow the stack. */

@@ -22,16 +22,27 @@ import org.jspecify.annotations.Nullable;
  * the document, and stops at the first limit, so that its own cost is bounded too.
  */
 public final class DocumentLimits {
+    /**
+     * Limit (graphql): Document | {CHARS_MAX} characters, {TOKENS_MAX} tokens and {OPERATIONS_MAX} operations | 400;
+     * nothing runs
+     */
     public static final int CHARS_MAX = 1024 * 1024;
 
     static final int TOKENS_MAX = 20_000;
-    /** Fields and fragments, of all operations together. */
+    /**
+     * Limit (graphql): Fields and fragments, counting each use | {SELECTIONS_MAX}, in {DEPTH_MAX} levels | 400; nothing
+     * runs
+     *
+     * <p>Fields and fragments, of all operations together.
+     */
     static final int SELECTIONS_MAX = 4_000;
     /** GraphiQL's introspection query has a depth of 15. */
     static final int DEPTH_MAX = 20;
 
     private static final int FRAGMENT_DEPTH_MAX = 20;
+    /** Limit (graphql): Aliases | {ALIASES_MAX}, of up to {ALIAS_CHARS_MAX} characters | 400; nothing runs */
     private static final int ALIASES_MAX = 1_000;
+
     private static final int ALIAS_CHARS_MAX = 255;
     private static final int OPERATIONS_MAX = 50;
 

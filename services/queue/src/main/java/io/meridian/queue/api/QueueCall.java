@@ -5,12 +5,16 @@ import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.http.Request;
+import io.meridian.time.NodeClock;
 import java.util.Optional;
 
 /** An authorized request to one database's queue. */
 public interface QueueCall {
     /** The request. Its path starts with /v1 or /v2, wherever the API is mounted, and its query has no token. */
     Request request();
+
+    /** The node's clock, for timeouts and waits. */
+    NodeClock clock();
 
     /**
      * Runs an operation in the database's main group, and waits for its result. A read is linearizable.

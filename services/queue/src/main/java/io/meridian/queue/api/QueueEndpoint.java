@@ -10,8 +10,9 @@ import java.util.Set;
  * One route of the queue's API.
  *
  * @param pattern see {@link io.meridian.http.Route}
+ * @param description Markdown for docs/reference/queue-api.md
  */
-public record QueueEndpoint(Set<HttpMethod> methods, String pattern, Right right, Handler handler) {
+public record QueueEndpoint(Set<HttpMethod> methods, String pattern, String description, Right right, Handler handler) {
     /** What a caller needs. */
     public enum Right {
         /** Any token that may read the queue. */
@@ -32,15 +33,15 @@ public record QueueEndpoint(Set<HttpMethod> methods, String pattern, Right right
         Response handle(QueueCall call);
     }
 
-    public static QueueEndpoint get(String pattern, Handler handler) {
-        return new QueueEndpoint(Set.of(HttpMethod.GET), pattern, Right.READ, handler);
+    public static QueueEndpoint get(String pattern, String description, Handler handler) {
+        return new QueueEndpoint(Set.of(HttpMethod.GET), pattern, description, Right.READ, handler);
     }
 
-    public static QueueEndpoint post(String pattern, Handler handler) {
-        return new QueueEndpoint(Set.of(HttpMethod.POST), pattern, Right.WRITE, handler);
+    public static QueueEndpoint post(String pattern, String description, Handler handler) {
+        return new QueueEndpoint(Set.of(HttpMethod.POST), pattern, description, Right.WRITE, handler);
     }
 
-    public static QueueEndpoint delete(String pattern, Handler handler) {
-        return new QueueEndpoint(Set.of(HttpMethod.DELETE), pattern, Right.WRITE, handler);
+    public static QueueEndpoint delete(String pattern, String description, Handler handler) {
+        return new QueueEndpoint(Set.of(HttpMethod.DELETE), pattern, description, Right.WRITE, handler);
     }
 }

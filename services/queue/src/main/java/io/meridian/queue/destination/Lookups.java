@@ -23,7 +23,12 @@ import java.util.concurrent.TimeUnit;
  * it returns.
  */
 public final class Lookups {
+    /**
+     * Limit (dispatcher): DNS lookups | {PER_DATABASE_MAX} per database and {PER_NODE_MAX} per node at a time;
+     * {SenderSettings.CONNECT_MILLIS} each, including the wait | They wait; the attempt fails
+     */
     static final int PER_DATABASE_MAX = 8;
+
     static final int PER_NODE_MAX = 256;
 
     private static final long THREAD_IDLE_SECONDS = 5;

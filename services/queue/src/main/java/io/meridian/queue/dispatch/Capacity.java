@@ -12,7 +12,11 @@ import java.util.SequencedMap;
  * reserved for databases that have none in flight.
  */
 final class Capacity {
-    /** How many requests a database may always reach while a quarter of the node's are free. */
+    /**
+     * Limit (dispatcher): Requests in flight, per node | {queue.deliveries-max}, and
+     * 1/{DeliveryParts.DESCRIPTORS_DIVISOR} of the limit on open files. A database may have {SMALL_SHARE} once half are
+     * in use, and one once three quarters are | The messages are not claimed
+     */
     static final int SMALL_SHARE = 8;
 
     /** A database may hold the node's bytes divided by this, or else a single message. */

@@ -20,6 +20,7 @@ import io.meridian.metadata.Database;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.schedule.Ticks;
 import io.meridian.rpc.Backoff;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,12 +58,13 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     /** After this many failures in a row, which outlast any election, the reason is logged. */
     private static final int FAILURES_UNTIL_WARNING = 16;
 
+    private final NodeClock clock;
     private final DispatchContext node;
     private final ClaimBatchSize batchSize;
     private final Requests requests;
-    private final LeaseTimer ordinaryLease = new LeaseTimer(Sync.LEASE_MILLIS, 5_000, 1_000);
-    private final LeaseTimer fifoLease = new LeaseTimer(Sync.FIFO_LEASE_MILLIS, 1_000, 500);
-    private final List<LeaseTimer> leases = List.of(ordinaryLease, fifoLease);
+    private final LeaseTimer ordinaryLease;
+    private final LeaseTimer fifoLease;
+    private final List<LeaseTimer> leases;
     private final Runnable advance = this::advance;
 
     private Database database;
@@ -71,13 +73,13 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
     private boolean isDue;
     private long dueSinceNanos;
-    private long alarmsHandledNanos = System.nanoTime() - STARVED_NANOS;
+    private long alarmsHandledNanos;
 
     /**
      * Starts overdue, so that the first Sync returns any claims that a delayed earlier one made. A holder never expires
      * its own lease.
      */
-    private long reconciledNanos = System.nanoTime() - RECONCILE_NANOS;
+    private long reconciledNanos;
 
     /** Whether a Sync may have claimed messages of which the dispatcher has not heard. */
     private boolean isInDoubt;
@@ -94,15 +96,26 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     private boolean isClosed;
 
     DatabaseDispatch(DispatchContext node, Database database, GroupOutbox outbox) {
+        this.clock = node.clock;
+        this.fifoLease = new LeaseTimer(Sync.FIFO_LEASE_MILLIS, 1_000, 500, clock);
+        this.ordinaryLease = new LeaseTimer(Sync.LEASE_MILLIS, 5_000, 1_000, clock);
+        this.leases = List.of(ordinaryLease, fifoLease);
+        this.reconciledNanos = clock.nanos() - RECONCILE_NANOS;
+        this.alarmsHandledNanos = clock.nanos() - STARVED_NANOS;
         this.node = node;
         this.database = database;
         this.outbox = outbox;
         Capacity.Share share = node.capacity.newShare();
         this.batchSize = new ClaimBatchSize(share);
-        this.requests = new Requests(node.loop, share, node.stats, () -> {
-            node.offerRequest();
-            advance();
-        });
+        this.requests = new Requests(
+                node.loop,
+                share,
+                node.stats,
+                () -> {
+                    node.offerRequest();
+                    advance();
+                },
+                clock);
     }
 
     /** Takes the database's new settings. */
@@ -117,7 +130,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         }
         if (!isDue) {
             isDue = true;
-            dueSinceNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(overdueMillis);
+            dueSinceNanos = clock.nanos() - TimeUnit.MILLISECONDS.toNanos(overdueMillis);
         }
         if (!isBusy) {
             outbox = group;
@@ -174,7 +187,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
     /** Whether it is time to list the held claims, which also reveals those that have been canceled. */
     private boolean mustReconcile() {
-        return isInDoubt || System.nanoTime() - reconciledNanos >= RECONCILE_NANOS;
+        return isInDoubt || clock.nanos() - reconciledNanos >= RECONCILE_NANOS;
     }
 
     private boolean mustReport() {
@@ -186,9 +199,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     }
 
     private boolean wantsAlarms() {
-        return isDue
-                && mayClaim()
-                && (batchSize.hasCapacity() || System.nanoTime() - alarmsHandledNanos >= STARVED_NANOS);
+        return isDue && mayClaim() && (batchSize.hasCapacity() || clock.nanos() - alarmsHandledNanos >= STARVED_NANOS);
     }
 
     /** A database that has used up its share of the group's time waits as its clients do. */
@@ -244,7 +255,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     }
 
     long overdueNanos() {
-        return isDue ? System.nanoTime() - dueSinceNanos : 0;
+        return isDue ? clock.nanos() - dueSinceNanos : 0;
     }
 
     /** Aborts the running requests, and returns their messages. */
@@ -261,7 +272,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
     /** One Sync, and the operations that precede it in its batch. */
     private final class Round implements GroupOutbox.Writes {
-        private final long startNanos = System.nanoTime();
+        private final long startNanos = clock.nanos();
         private final List<Args> lines = new ArrayList<>();
         private final QueuePolicy policy = node.policies.apply(database);
         private final boolean hasTicks = !ticks.isEmpty() && !outbox.isDiskFull();
@@ -370,7 +381,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
                 batchSize.adapt(grant, result);
             }
             if (sync.handlesAlarms()) {
-                alarmsHandledNanos = System.nanoTime();
+                alarmsHandledNanos = clock.nanos();
             }
             if (!result.claims().isEmpty()) {
                 dueSinceNanos = alarmsHandledNanos;
@@ -395,7 +406,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
         private void send(ClaimedMessages messages, SigningKeys keys) {
             // Never return stale claims twice in a row, or a group that is always slow would deliver nothing.
-            long ageMillis = hadStaleClaims ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            long ageMillis = hadStaleClaims ? 0 : TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
             hadStaleClaims = false;
             messages.unsendable().forEach(requests::addUnsent);
             for (ClaimedMessages.Sendable next : messages.sendable()) {

@@ -11,9 +11,9 @@ import io.meridian.metadata.Database;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.send.Sender;
 import io.meridian.router.Router;
-import io.meridian.router.common.Environment;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalReader;
+import io.meridian.time.NodeClock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -30,6 +30,7 @@ final class DispatchContext {
     private static final long GRACE_MILLIS = 4_000;
 
     final Router router;
+    final NodeClock clock;
     final Sender sender;
     final Function<Database, QueuePolicy> policies;
     final Capacity capacity;
@@ -38,7 +39,7 @@ final class DispatchContext {
     final DispatchStats stats = new DispatchStats();
 
     /** Identifies this dispatcher in its leases. */
-    final long holder = Environment.SYSTEM.uniqueId();
+    final long holder;
 
     /** The databases that are known to have signing keys. */
     final Set<Integer> databasesWithKeys = new HashSet<>();
@@ -67,6 +68,8 @@ final class DispatchContext {
             Capacity capacity,
             AlarmWatch.Listener listener) {
         this.router = router;
+        this.clock = router.clock();
+        this.holder = router.uniqueId();
         this.sender = sender;
         this.policies = policies;
         this.capacity = capacity;

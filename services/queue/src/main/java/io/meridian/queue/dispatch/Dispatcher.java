@@ -142,7 +142,7 @@ public final class Dispatcher implements AutoCloseable {
 
     private boolean awaitNone(Predicate<DatabaseDispatch> isUnfinished, Duration timeout) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = node.clock.nanos() + timeout.toNanos();
         node.loop.execute(() -> countDownIfNone(isUnfinished, done, deadlineNanos));
         return done.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -150,7 +150,7 @@ public final class Dispatcher implements AutoCloseable {
     private void countDownIfNone(Predicate<DatabaseDispatch> isUnfinished, CountDownLatch done, long deadlineNanos) {
         if (active.values().stream().noneMatch(isUnfinished)) {
             done.countDown();
-        } else if (System.nanoTime() - deadlineNanos < 0) {
+        } else if (node.clock.nanos() - deadlineNanos < 0) {
             var _ = node.loop.schedule(STOP_CHECK_NANOS, () -> countDownIfNone(isUnfinished, done, deadlineNanos));
         }
     }

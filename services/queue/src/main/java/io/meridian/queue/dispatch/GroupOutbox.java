@@ -11,6 +11,7 @@ import io.meridian.router.Router;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalBatch;
 import io.meridian.router.route.InternalProposer;
+import io.meridian.time.NodeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +23,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Sends the writes of many databases to one group's leader, in a few batches at a time. It retries nothing. */
 final class GroupOutbox {
+    /**
+     * Limit (dispatcher): Writes in flight | One per database; {BATCHES_MAX} batches of up to {DATABASES_MAX} databases
+     * per group | They wait; lease renewals go first
+     */
     private static final int BATCHES_MAX = 4;
+
     private static final int DATABASES_MAX = 32;
 
     /** A batch that has reached this size takes no further database, so that a full disk still admits it. */
@@ -39,6 +45,7 @@ final class GroupOutbox {
     /** How long a refusal for lack of disk space is assumed to hold. */
     private static final long DISK_FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private final NodeClock clock;
     private final Router router;
     private final GroupRoute route;
     private final TaskLoop loop;
@@ -51,7 +58,7 @@ final class GroupOutbox {
     /** Each is an origin in the group's deduplication table, so they are reused. */
     private final ArrayDeque<InternalProposer> idleProposers = new ArrayDeque<>();
 
-    private long diskFullUntilNanos = System.nanoTime();
+    private long diskFullUntilNanos;
 
     /** A database that has something to write. */
     interface Source {
@@ -72,6 +79,8 @@ final class GroupOutbox {
     }
 
     GroupOutbox(Router router, GroupRoute route, TaskLoop loop) {
+        this.clock = router.clock();
+        this.diskFullUntilNanos = clock.nanos();
         this.router = router;
         this.route = route;
         this.loop = loop;
@@ -92,7 +101,7 @@ final class GroupOutbox {
 
     /** Whether the group has just refused writes, and so takes only those that count as removals. */
     boolean isDiskFull() {
-        return System.nanoTime() - diskFullUntilNanos < 0;
+        return clock.nanos() - diskFullUntilNanos < 0;
     }
 
     /** @param isUrgent whether it goes ahead of those that are waiting */
@@ -133,7 +142,7 @@ final class GroupOutbox {
     void timeOutOverdue() {
         for (Batch batch : List.copyOf(inFlight)) {
             long limitNanos = batch.node().equals(router.self()) ? LOCAL_ANSWER_NANOS : REMOTE_ANSWER_NANOS;
-            if (System.nanoTime() - batch.sentNanos > limitNanos + batch.bytes * ANSWER_NANOS_PER_BYTE) {
+            if (clock.nanos() - batch.sentNanos > limitNanos + batch.bytes * ANSWER_NANOS_PER_BYTE) {
                 // Its proposer is not reused: a leader that holds this batch back would hold back the next one too.
                 inFlight.remove(batch);
                 batch.failParts(CommandBatch.Outcome.UNKNOWN, "its leader does not answer");
@@ -149,7 +158,7 @@ final class GroupOutbox {
     private final class Batch extends InternalBatch {
         final List<Writes> parts;
         final InternalProposer proposer;
-        final long sentNanos = System.nanoTime();
+        final long sentNanos = clock.nanos();
         long bytes;
 
         Batch(List<Writes> parts, InternalProposer proposer) {
@@ -185,7 +194,7 @@ final class GroupOutbox {
         public void onFailure(String reason) {
             end(() -> {
                 if (outcome() == CommandBatch.Outcome.TAKES_NO_WRITES) {
-                    diskFullUntilNanos = System.nanoTime() + DISK_FULL_NANOS;
+                    diskFullUntilNanos = clock.nanos() + DISK_FULL_NANOS;
                 }
                 failParts(outcome(), reason);
             });

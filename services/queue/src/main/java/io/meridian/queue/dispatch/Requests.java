@@ -8,6 +8,7 @@ import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.queue.send.PendingAttempt;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ final class Requests {
 
     private static final long SLOW_BYTES_PER_MILLI = 4 << 10;
 
+    private final NodeClock clock;
     private final TaskLoop loop;
     private final Capacity.Share share;
     private final DispatchStats stats;
@@ -42,12 +44,13 @@ final class Requests {
         final long copiedBytes;
 
         final LeaseTimer lease;
-        final long startNanos = System.nanoTime();
+        final long startNanos;
 
         /** The body's bytes in the database's share, until the body has been written. */
         long chargedBytes;
 
-        Running(Delivery delivery, LeaseTimer lease, PendingAttempt pending) {
+        Running(Delivery delivery, LeaseTimer lease, PendingAttempt pending, long startNanos) {
+            this.startNanos = startNanos;
             this.pending = pending;
             this.lease = lease;
             this.copiedBytes = delivery.message().spec().hasFollowUp() ? delivery.bodyBytes() : 0;
@@ -62,7 +65,8 @@ final class Requests {
     private record Finished(Attempt attempt, long bytes, Runnable release) {}
 
     /** @param onRelease runs when a request has ended, or has freed its bytes */
-    Requests(TaskLoop loop, Capacity.Share share, DispatchStats stats, Runnable onRelease) {
+    Requests(TaskLoop loop, Capacity.Share share, DispatchStats stats, Runnable onRelease, NodeClock clock) {
+        this.clock = clock;
         this.loop = loop;
         this.share = share;
         this.stats = stats;
@@ -71,7 +75,7 @@ final class Requests {
 
     /** Follows a request that has just been started. */
     void add(Delivery delivery, LeaseTimer lease, PendingAttempt pending) {
-        Running request = new Running(delivery, lease, pending);
+        Running request = new Running(delivery, lease, pending, clock.nanos());
         running.put(delivery.claim(), request);
         share.acquire(1, request.chargedBytes);
         stats.inFlight.incrementAndGet();
@@ -92,7 +96,7 @@ final class Requests {
         share.release(1, request.chargedBytes);
         request.chargedBytes = 0;
         stats.inFlight.decrementAndGet();
-        stats.duration().add(System.nanoTime() - request.startNanos);
+        stats.duration().add(clock.nanos() - request.startNanos);
         finish(attempt, request.copiedBytes, request.pending::release);
         onRelease.run();
     }
@@ -194,7 +198,7 @@ final class Requests {
             return;
         }
         for (Running request : running.values()) {
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - request.startNanos);
+            long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - request.startNanos);
             if (request.chargedBytes > 0 && millis > SLOW_BODY_MILLIS + request.chargedBytes / SLOW_BYTES_PER_MILLI) {
                 request.pending.failUnlessWritten(
                         "the receiver read the request too slowly while the node was short of memory");

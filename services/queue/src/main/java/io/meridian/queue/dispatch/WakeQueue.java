@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * needs a wake must not queue behind all of them.
  */
 final class WakeQueue {
+    /** Limit (dispatcher): Databases that are being woken for their messages, per node | {RUNNING_MAX} | They wait */
     private static final int RUNNING_MAX = 8;
 
     private final TaskLoop loop;

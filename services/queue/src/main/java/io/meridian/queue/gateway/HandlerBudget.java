@@ -12,6 +12,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  */
 final class HandlerBudget {
     static final int NODE_HANDLERS_MAX = 32_768;
+    /**
+     * Limit (messages): Requests to the queue's API that are running | {DATABASE_HANDLERS_MAX} per database,
+     * {NODE_HANDLERS_MAX} per node | 429
+     */
     static final int DATABASE_HANDLERS_MAX = 4_096;
 
     /** Smaller results are not counted. */

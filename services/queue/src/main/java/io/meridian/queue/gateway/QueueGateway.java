@@ -17,6 +17,7 @@ import io.meridian.queue.common.UserIds;
 import io.meridian.router.Router;
 import io.meridian.router.service.Caller;
 import io.meridian.router.service.RequestSession;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -44,6 +45,7 @@ public final class QueueGateway {
 
     private static final int QUOTED_PATH_CHARS_MAX = 40;
 
+    private final NodeClock clock;
     private final Backend backend;
     private final IdentityHashMap<Route, QueueEndpoint> endpoints = new IdentityHashMap<>();
     private final Routes routes;
@@ -68,7 +70,8 @@ public final class QueueGateway {
             BiFunction<QueuePolicy, String, Optional<String>> destinations,
             long resultBytesMax) {}
 
-    public QueueGateway(List<QueueEndpoint> served, Backend backend) {
+    public QueueGateway(List<QueueEndpoint> served, Backend backend, NodeClock clock) {
+        this.clock = clock;
         this.backend = backend;
         List<Route> all = served.stream().map(this::register).toList();
         this.routes = Routes.of(all.toArray(Route[]::new));
@@ -76,7 +79,7 @@ public final class QueueGateway {
                 .filter(route -> endpointOf(route).right() == Right.WEBHOOK)
                 .toArray(Route[]::new));
         this.rights = new QueueRights(backend.router().commands());
-        this.webhooks = new Webhooks(backend.userIds(), backend.router().credentials());
+        this.webhooks = new Webhooks(backend.userIds(), backend.router().credentials(), clock);
         this.budget = new HandlerBudget(backend.resultBytesMax());
         this.audit = new QueueAudit(backend.router().counters().audit());
     }
@@ -173,7 +176,7 @@ public final class QueueGateway {
     }
 
     private Response run(QueueEndpoint endpoint, Request request, RequestSession session, HandlerBudget.Permit permit) {
-        SessionCall call = new SessionCall(request, session, permit, backend, rights);
+        SessionCall call = new SessionCall(request, session, permit, backend, rights, clock);
         Response response;
         try {
             response = endpoint.handler().handle(call);

@@ -16,6 +16,7 @@ import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.router.service.RequestSession;
+import io.meridian.time.NodeClock;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class SessionCall implements QueueCall {
     private static final Reply.Failure NO_BUDGET =
             FailureKind.BUSY.failure("too many large results of the queue are being prepared on this node; try again");
 
+    private final NodeClock clock;
     private final Request request;
     private final RequestSession session;
     private final QueuePolicy policy;
@@ -41,7 +43,9 @@ final class SessionCall implements QueueCall {
             RequestSession session,
             HandlerBudget.Permit permit,
             QueueGateway.Backend backend,
-            QueueRights rights) {
+            QueueRights rights,
+            NodeClock clock) {
+        this.clock = clock;
         this.request = request;
         this.session = session;
         this.policy = backend.policies().of(session.access().definition());
@@ -116,6 +120,11 @@ final class SessionCall implements QueueCall {
     @Override
     public boolean mayWrite() {
         return rights.allows(session.access(), QueueEndpoint.Right.WRITE);
+    }
+
+    @Override
+    public NodeClock clock() {
+        return clock;
     }
 
     @Override

@@ -13,7 +13,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class WebhookRates {
     static final int BURST = 200;
+    /**
+     * Limit (workflows): Calls to a database's webhooks, per node | {REQUESTS_PER_SECOND} per second, in bursts of
+     * {BURST}. Misses: one in {MISS_NANOS} per address, in bursts of {MISSES_BURST}. {ENTRIES_MAX} counters | 429; the
+     * least recently used counter is dropped
+     */
     static final int REQUESTS_PER_SECOND = 100;
+
     static final int MISSES_BURST = 100;
     static final int ENTRIES_MAX = 16_384;
 

@@ -12,6 +12,7 @@ import io.meridian.router.acl.Credentials;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.service.Caller;
+import io.meridian.time.NodeClock;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -22,14 +23,21 @@ import java.util.stream.Stream;
 final class Webhooks {
     static final String DATABASE_PARAMETER = "database";
 
+    /**
+     * Limit (messages): Request to the queue's API: body | Twice {@code limits.request-bytes}; {BODY_BYTES_MAX} for a
+     * webhook. All webhooks share the part of the request budget that one created database has | 413; they wait
+     */
     private static final int BODY_BYTES_MAX = 1 << 20;
+
     private static final int USER_ID_CHARS_MAX = 64;
 
+    private final NodeClock clock;
     private final UserIds userIds;
     private final Credentials credentials;
     private final WebhookRates rates = new WebhookRates();
 
-    Webhooks(UserIds userIds, Credentials credentials) {
+    Webhooks(UserIds userIds, Credentials credentials, NodeClock clock) {
+        this.clock = clock;
         this.userIds = userIds;
         this.credentials = credentials;
     }
@@ -53,7 +61,7 @@ final class Webhooks {
         }
         // Before the rate, because the frontend repeats a head whose lookup is pending.
         Optional<Access> access = userIds.find(userId).flatMap(this::open);
-        if (!rates.admits(userId, clientOf(head), System.nanoTime())) {
+        if (!rates.admits(userId, clientOf(head), clock.nanos())) {
             throw new HttpException(HttpResponseStatus.TOO_MANY_REQUESTS, "too many requests to webhooks");
         }
         return access.<Caller>map(opened -> new Caller.Guest(opened, BODY_BYTES_MAX))

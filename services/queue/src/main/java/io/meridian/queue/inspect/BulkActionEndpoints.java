@@ -19,10 +19,18 @@ import java.util.regex.Pattern;
  */
 public final class BulkActionEndpoints {
     public static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/bulkActions", BulkActionEndpoints::list),
-            QueueEndpoint.get("/v2/bulkActions/{id}", BulkActionEndpoints::get),
-            QueueEndpoint.get("/v2/workflows/bulkActions", BulkActionEndpoints::list),
-            QueueEndpoint.get("/v2/workflows/bulkActions/{id}", BulkActionEndpoints::get));
+            QueueEndpoint.get(
+                    "/v2/bulkActions",
+                    "Returns an empty list for `state=IN_PROGRESS`, and otherwise 400, because bulk actions "
+                            + "are not stored.",
+                    BulkActionEndpoints::list),
+            QueueEndpoint.get(
+                    "/v2/bulkActions/{id}",
+                    "Describes a cancel with `async=true` by its `actionId`. It is always `FINISHED`.",
+                    BulkActionEndpoints::get),
+            QueueEndpoint.get("/v2/workflows/bulkActions", "The same as `/v2/bulkActions`.", BulkActionEndpoints::list),
+            QueueEndpoint.get(
+                    "/v2/workflows/bulkActions/{id}", "The same as `/v2/bulkActions/{id}`.", BulkActionEndpoints::get));
 
     private static final Pattern ID = Pattern.compile("bulk_([0-9]{1,18})_([0-9]{1,18})_([0-9]{1,18})");
 

@@ -28,11 +28,23 @@ import java.util.stream.Stream;
 /** Lists, deletes and retries the dead letters of messages. Workflow runs have their own. */
 public final class DeadLetterEndpoints {
     public static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/dlq/{id}", DeadLetterEndpoints::get),
-            QueueEndpoint.delete("/v2/dlq/{id}", DeadLetterEndpoints::delete),
-            QueueEndpoint.delete("/v2/dlq", DeadLetterEndpoints::deleteMany),
-            QueueEndpoint.post("/v2/dlq/retry/{id}", DeadLetterEndpoints::retry),
-            QueueEndpoint.post("/v2/dlq/retry", DeadLetterEndpoints::retryMany));
+            QueueEndpoint.get("/v2/dlq/{id}", "Returns a dead letter.", DeadLetterEndpoints::get),
+            QueueEndpoint.delete("/v2/dlq/{id}", "Deletes a dead letter.", DeadLetterEndpoints::delete),
+            QueueEndpoint.delete(
+                    "/v2/dlq",
+                    "Deletes all dead letters that `dlqIds` or the filters select; with `count`, that many, "
+                            + "and returns a cursor.",
+                    DeadLetterEndpoints::deleteMany),
+            QueueEndpoint.post(
+                    "/v2/dlq/retry/{id}",
+                    "Publishes a dead letter as a new message and deletes the letter, atomically. The headers"
+                            + " of a message override its options, except deduplication.",
+                    DeadLetterEndpoints::retry),
+            QueueEndpoint.post(
+                    "/v2/dlq/retry",
+                    "Retries `count` dead letters, oldest first. If one of `dlqIds` is missing, it gets 404 "
+                            + "and nothing changes.",
+                    DeadLetterEndpoints::retryMany));
 
     private static final Set<String> BULK_PARAMETERS = Filters.with(
             Selection.DEAD_LETTER_IDS, Selection.MESSAGE_IDS, "responseStatus", "count", "cursor", "order");

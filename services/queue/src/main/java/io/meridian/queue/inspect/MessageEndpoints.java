@@ -25,14 +25,40 @@ import java.util.stream.Stream;
 /** Reads, cancels and expedites messages, and lists the log. */
 public final class MessageEndpoints {
     public static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/messages/{id}", MessageEndpoints::get),
-            QueueEndpoint.delete("/v2/messages/{id}", MessageEndpoints::cancel),
-            QueueEndpoint.delete("/v2/messages", MessageEndpoints::cancelMany),
-            QueueEndpoint.post("/v2/messages/{id}/retry", MessageEndpoints::expedite),
-            QueueEndpoint.get("/v2/events", MessageEndpoints::listEvents),
-            QueueEndpoint.get("/v2/logs", MessageEndpoints::listLogs),
-            QueueEndpoint.get("/v2/meridian/messages", MessageEndpoints::listUnfinished),
-            QueueEndpoint.get("/v2/meridian/messages/{id}", MessageEndpoints::getWithProgress));
+            QueueEndpoint.get(
+                    "/v2/messages/{id}",
+                    "Returns a message, until it is canceled, or until a minute after it was delivered or has"
+                            + " failed.",
+                    MessageEndpoints::get),
+            QueueEndpoint.delete(
+                    "/v2/messages/{id}",
+                    "Cancels a message. A request in flight is aborted within 5 s, and may still arrive.",
+                    MessageEndpoints::cancel),
+            QueueEndpoint.delete(
+                    "/v2/messages",
+                    "Cancels all messages that `messageIds` or the filters select, whatever `count` says. "
+                            + "Filters skip the messages of workflow runs. With `async=true` it also finishes before it"
+                            + " returns.",
+                    MessageEndpoints::cancelMany),
+            QueueEndpoint.post(
+                    "/v2/messages/{id}/retry",
+                    "Ends a message's wait for a delay or a retry. It gets 404 if it does not wait, and 400 "
+                            + "in a FIFO queue.",
+                    MessageEndpoints::expedite),
+            QueueEndpoint.get("/v2/events", "Lists the event log.", MessageEndpoints::listEvents),
+            QueueEndpoint.get(
+                    "/v2/logs",
+                    "Lists the event log; with `groupBy=messageId`, by message.",
+                    MessageEndpoints::listLogs),
+            QueueEndpoint.get(
+                    "/v2/meridian/messages",
+                    "Lists the unfinished messages, with `retried`, `nextDeliveryTime` and `stage`, which is "
+                            + "also a filter: `QUEUED`, `DELAYED`, `READY` or `ACTIVE`.",
+                    MessageEndpoints::listUnfinished),
+            QueueEndpoint.get(
+                    "/v2/meridian/messages/{id}",
+                    "Returns any message that the event log still has, with its progress.",
+                    MessageEndpoints::getWithProgress));
 
     private static final String GROUP_BY = "groupBy";
     private static final String MESSAGE_ID = "messageId";

@@ -16,8 +16,11 @@ import java.util.List;
 
 /** Reports a queue's backlog, limits and daily counts. QStash has no such route. */
 public final class OverviewEndpoint {
-    public static final List<QueueEndpoint> ALL =
-            List.of(QueueEndpoint.get("/v2/meridian/overview", OverviewEndpoint::get));
+    public static final List<QueueEndpoint> ALL = List.of(QueueEndpoint.get(
+            "/v2/meridian/overview",
+            "Returns `backlog`, `active`, `deadLetters`, the `deadRuns` among them, `memoryBytes`, "
+                    + "`logBytes`, `paused`, `limits`, and the counts of the last 92 `days`.",
+            OverviewEndpoint::get));
 
     private OverviewEndpoint() {}
 

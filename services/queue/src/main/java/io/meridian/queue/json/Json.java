@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -18,6 +16,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.model.ForwardedHeaders;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.http.HttpException;
+import io.meridian.http.JsonLimits;
 import io.meridian.http.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -33,22 +32,14 @@ public final class Json {
     private static final int DEPTH_MAX = 32;
     private static final int NAME_CHARS_MAX = 1_024;
     private static final int NUMBER_CHARS_MAX = 64;
-
-    /** A token of two bytes becomes a node of up to a hundred, so bounding the body's size is not enough. */
+    /** Limit (messages): Batch: JSON tokens | {TOKENS_MAX} | 400; nothing is stored */
     private static final int TOKENS_MAX = 250_000;
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(DEPTH_MAX)
-                            .maxNameLength(NAME_CHARS_MAX)
-                            .maxNumberLength(NUMBER_CHARS_MAX)
-                            .maxTokenCount(TOKENS_MAX)
-                            .maxStringLength(Integer.MAX_VALUE)
-                            .build())
+    private static final JsonLimits LIMITS =
+            new JsonLimits(DEPTH_MAX, JsonLimits.UNLIMITED, NAME_CHARS_MAX, NUMBER_CHARS_MAX, TOKENS_MAX);
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder(LIMITS.factory()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    // Otherwise the field names that clients send would stay in a shared table.
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();

@@ -25,14 +25,29 @@ import java.util.Optional;
 /** The endpoints of FIFO queues, other than enqueueing. */
 final class FifoQueueEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.post("/v2/queues", FifoQueueEndpoints::put),
-            QueueEndpoint.get("/v2/queues", FifoQueueEndpoints::list),
-            QueueEndpoint.get("/v2/queues/{name}", call -> respond(call, new ReadFifoQueue(nameOf(call)))),
-            QueueEndpoint.delete("/v2/queues/{name}", FifoQueueEndpoints::delete),
             QueueEndpoint.post(
-                    "/v2/queues/{name}/pause", call -> respond(call, new SetFifoQueuePaused(nameOf(call), true))),
+                    "/v2/queues",
+                    "Creates or changes a FIFO queue from `{queueName, parallelism, paused}`. A setting that "
+                            + "is not given stays.",
+                    FifoQueueEndpoints::put),
+            QueueEndpoint.get("/v2/queues", "Lists the FIFO queues in name order.", FifoQueueEndpoints::list),
+            QueueEndpoint.get(
+                    "/v2/queues/{name}",
+                    "Returns a FIFO queue.",
+                    call -> respond(call, new ReadFifoQueue(nameOf(call)))),
+            QueueEndpoint.delete(
+                    "/v2/queues/{name}",
+                    "Deletes a FIFO queue, if it exists. Its name is free at once, and a large backlog is "
+                            + "canceled in the background.",
+                    FifoQueueEndpoints::delete),
             QueueEndpoint.post(
-                    "/v2/queues/{name}/resume", call -> respond(call, new SetFifoQueuePaused(nameOf(call), false))));
+                    "/v2/queues/{name}/pause",
+                    "Pauses a FIFO queue, including its retries.",
+                    call -> respond(call, new SetFifoQueuePaused(nameOf(call), true))),
+            QueueEndpoint.post(
+                    "/v2/queues/{name}/resume",
+                    "Resumes a FIFO queue.",
+                    call -> respond(call, new SetFifoQueuePaused(nameOf(call), false))));
 
     private FifoQueueEndpoints() {}
 

@@ -29,18 +29,39 @@ import java.util.Set;
 /** The endpoints of flow-control keys. */
 final class FlowControlEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/flowControl", FlowControlEndpoints::list),
-            QueueEndpoint.get("/v2/flowControl/{key}", call -> respond(call, new ReadFlowControl(keyOf(call)))),
+            QueueEndpoint.get(
+                    "/v2/flowControl",
+                    "Lists the flow-control keys in name order: all, or those that match `search`.",
+                    FlowControlEndpoints::list),
+            QueueEndpoint.get(
+                    "/v2/flowControl/{key}",
+                    "Returns a flow-control key.",
+                    call -> respond(call, new ReadFlowControl(keyOf(call)))),
             QueueEndpoint.post(
-                    "/v2/flowControl/{key}/pause", call -> respond(call, new SetFlowControlPaused(keyOf(call), true))),
+                    "/v2/flowControl/{key}/pause",
+                    "Pauses the deliveries of a key's messages.",
+                    call -> respond(call, new SetFlowControlPaused(keyOf(call), true))),
             QueueEndpoint.post(
                     "/v2/flowControl/{key}/resume",
+                    "Resumes the deliveries of a key's messages.",
                     call -> respond(call, new SetFlowControlPaused(keyOf(call), false))),
-            QueueEndpoint.post("/v2/flowControl/{key}/pin", FlowControlEndpoints::pin),
-            QueueEndpoint.post("/v2/flowControl/{key}/unpin", FlowControlEndpoints::unpin),
             QueueEndpoint.post(
-                    "/v2/flowControl/{key}/resetRate", call -> respond(call, new ResetFlowControlRate(keyOf(call)))),
-            QueueEndpoint.get("/v2/globalParallelism", FlowControlEndpoints::globalParallelism));
+                    "/v2/flowControl/{key}/pin",
+                    "Sets a `parallelism`, `rate` or `period` that overrides those of the key's messages.",
+                    FlowControlEndpoints::pin),
+            QueueEndpoint.post(
+                    "/v2/flowControl/{key}/unpin",
+                    "Removes a pinned limit: `parallelism=true` or `rate=true`.",
+                    FlowControlEndpoints::unpin),
+            QueueEndpoint.post(
+                    "/v2/flowControl/{key}/resetRate",
+                    "Begins a new period of the key's rate.",
+                    call -> respond(call, new ResetFlowControlRate(keyOf(call)))),
+            QueueEndpoint.get(
+                    "/v2/globalParallelism",
+                    "Returns the database's requests in flight and their limit, as `parallelismCount` and "
+                            + "`parallelismMax`.",
+                    FlowControlEndpoints::globalParallelism));
 
     private FlowControlEndpoints() {}
 

@@ -18,8 +18,14 @@ public final class ManageEndpoints {
                     FlowControlEndpoints.ALL,
                     UrlGroupEndpoints.ALL,
                     List.of(
-                            QueueEndpoint.post("/v2/meridian/pause", call -> setPaused(call, true)),
-                            QueueEndpoint.post("/v2/meridian/resume", call -> setPaused(call, false))))
+                            QueueEndpoint.post(
+                                    "/v2/meridian/pause",
+                                    "Stops all deliveries and ticks of the database. Publishing still works.",
+                                    call -> setPaused(call, true)),
+                            QueueEndpoint.post(
+                                    "/v2/meridian/resume",
+                                    "Resumes the deliveries and ticks of the database, also after a restore.",
+                                    call -> setPaused(call, false))))
             .flatMap(List::stream)
             .toList();
 

@@ -32,16 +32,31 @@ import java.util.Set;
 /** The endpoints of URL groups, which QStash's routes call topics. */
 final class UrlGroupEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/topics", UrlGroupEndpoints::list),
-            QueueEndpoint.get("/v2/topics/{name}", call -> Json.ok(jsonOf(call.run(new ReadUrlGroup(nameOf(call)))))),
-            QueueEndpoint.delete("/v2/topics/{name}", UrlGroupEndpoints::delete),
+            QueueEndpoint.get("/v2/topics", "Lists the URL groups in name order.", UrlGroupEndpoints::list),
+            QueueEndpoint.get(
+                    "/v2/topics/{name}",
+                    "Returns a URL group.",
+                    call -> Json.ok(jsonOf(call.run(new ReadUrlGroup(nameOf(call)))))),
+            QueueEndpoint.delete(
+                    "/v2/topics/{name}",
+                    "Deletes a URL group, if it exists. One that a schedule publishes to gets 412.",
+                    UrlGroupEndpoints::delete),
             new QueueEndpoint(
                     Set.of(HttpMethod.PATCH),
                     "/v2/topics/{name}",
+                    "Sets a group's default options from `{headers}`. They apply when a message is published "
+                            + "or a schedule is created, and no route returns them.",
                     QueueEndpoint.Right.WRITE,
                     UrlGroupEndpoints::setDefaults),
-            QueueEndpoint.post("/v2/topics/{name}/endpoints", UrlGroupEndpoints::add),
-            QueueEndpoint.delete("/v2/topics/{name}/endpoints", UrlGroupEndpoints::remove));
+            QueueEndpoint.post(
+                    "/v2/topics/{name}/endpoints",
+                    "Adds `{endpoints: [{name, url}]}`, and creates the group if necessary. An endpoint "
+                            + "replaces those with its name or URL.",
+                    UrlGroupEndpoints::add),
+            QueueEndpoint.delete(
+                    "/v2/topics/{name}/endpoints",
+                    "Removes endpoints. Removing the last one deletes the group.",
+                    UrlGroupEndpoints::remove));
 
     /** A removal compares each given endpoint with each stored one. */
     private static final int ENDPOINTS_PER_REQUEST_MAX = 1_000;

@@ -29,10 +29,6 @@ import java.util.Optional;
 public final class MessageOptions {
     static final String PREFIX = "Upstash-";
 
-    private static final String CALLBACK = "Upstash-Callback";
-    private static final String FAILURE_CALLBACK = "Upstash-Failure-Callback";
-    private static final String CONTENT_TYPE = "Content-Type";
-
     /** Enough for a message and both of its callbacks to forward as many headers as they may. */
     private static final int HEADERS_MAX = 4 * ForwardedHeaders.COUNT_MAX;
 
@@ -96,24 +92,25 @@ public final class MessageOptions {
         MessageSpec spec = base.withTarget(target)
                 .withFlowControl(flowControlOf(base.flowControl()))
                 .withCallbacks(
-                        callbackOf(call, CALLBACK, base.callback(), target),
-                        callbackOf(call, FAILURE_CALLBACK, base.failureCallback(), target))
+                        callbackOf(call, Option.CALLBACK.header(), base.callback(), target),
+                        callbackOf(call, Option.FAILURE_CALLBACK.header(), base.failureCallback(), target))
                 .withLabels(labelsOr(base.labels()))
-                .withRedacted(base.redacted().withFields(list("Upstash-Redact-Fields")));
+                .withRedacted(base.redacted().withFields(list(Option.REDACT_FIELDS.header())));
         return new Publication(
                 spec,
-                duration("Upstash-Delay").orElse(0L),
-                find("Upstash-Not-Before")
-                        .map(seconds -> Durations.unixMillisOf("Upstash-Not-Before", seconds))
+                duration(Option.DELAY.header()).orElse(0L),
+                find(Option.NOT_BEFORE.header())
+                        .map(seconds -> Durations.unixMillisOf(Option.NOT_BEFORE.header(), seconds))
                         .orElse(0L),
                 deduplicationOf(spec));
     }
 
     /** The headers that a new message takes over without a prefix. */
     List<Header> passedOn() {
-        boolean passesAll = isTrue("Upstash-Header-Forward");
+        boolean passesAll = isTrue(Option.HEADER_FORWARD.header());
         return headers.stream()
-                .filter(header -> header.name().equalsIgnoreCase(CONTENT_TYPE) || (passesAll && mayPassOn(header)))
+                .filter(header -> header.name().equalsIgnoreCase(Option.CONTENT_TYPE.header())
+                        || (passesAll && mayPassOn(header)))
                 .toList();
     }
 
@@ -128,27 +125,28 @@ public final class MessageOptions {
     }
 
     private Target targetOf(String prefix, Target base) {
-        String forward = prefix + "Forward-";
+        String forward = Option.FORWARD.headerWith(prefix);
         List<Header> given = headers.stream()
                 .filter(header -> hasPrefix(header.name(), forward))
                 .map(header -> new Header(header.name().substring(forward.length()), header.value()))
                 .toList();
-        String follow = prefix + "Follow-Redirects";
+        String follow = Option.FOLLOW_REDIRECTS.headerWith(prefix);
         List<Header> forwarded = Header.merged(base.headers(), given).stream()
                 .filter(header -> !ForwardedHeaders.isTransport(header.name()))
                 .toList();
-        Optional<String> retryDelay = find(prefix + "Retry-Delay");
-        retryDelay.ifPresent(text -> RetryDelay.parse(prefix + "Retry-Delay", text));
+        String timeout = Option.TIMEOUT.headerWith(prefix);
+        String retries = Option.RETRIES.headerWith(prefix);
+        String delay = Option.RETRY_DELAY.headerWith(prefix);
+        Optional<String> retryDelay = find(delay);
+        retryDelay.ifPresent(text -> RetryDelay.parse(delay, text));
         return new Target(
                 base.url(),
-                find(prefix + "Method").map(Target::methodOf).orElse(base.method()),
+                find(Option.METHOD.headerWith(prefix)).map(Target::methodOf).orElse(base.method()),
                 ForwardedHeaders.check(forwarded),
-                find(prefix + "Timeout")
-                        .map(timeout -> Durations.millisOrSecondsOf(prefix + "Timeout", timeout))
+                find(timeout)
+                        .map(text -> Durations.millisOrSecondsOf(timeout, text))
                         .orElse(base.timeoutMillis()),
-                find(prefix + "Retries")
-                        .map(retries -> Names.countOf(prefix + "Retries", retries))
-                        .orElse(base.retries()),
+                find(retries).map(text -> Names.countOf(retries, text)).orElse(base.retries()),
                 retryDelay.orElse(base.retryDelay()),
                 find(follow).map(text -> Names.booleanOf(follow, text)).or(base::followsRedirects));
     }
@@ -162,12 +160,12 @@ public final class MessageOptions {
                 .or(() -> base)
                 .map(callback -> new Callback(
                         targetOf(name + "-", callback.target()),
-                        duration(name + "-Delay").orElse(callback.delayMillis())));
+                        duration(Option.DELAY.headerWith(name + "-")).orElse(callback.delayMillis())));
     }
 
     private Optional<FlowControl> flowControlOf(Optional<FlowControl> base) {
-        Optional<String> key = find("Upstash-Flow-Control-Key");
-        Optional<String> value = find("Upstash-Flow-Control-Value");
+        Optional<String> key = find(Option.FLOW_CONTROL_KEY.header());
+        Optional<String> value = find(Option.FLOW_CONTROL_VALUE.header());
         if (key.isEmpty() && value.isEmpty()) {
             return base;
         }
@@ -179,15 +177,15 @@ public final class MessageOptions {
     }
 
     private List<String> labelsOr(List<String> base) {
-        List<String> given = list("Upstash-Label");
+        List<String> given = list(Option.LABEL.header());
         return given.isEmpty() ? base : Names.labels(given);
     }
 
     private Optional<Publication.Deduplication> deduplicationOf(MessageSpec spec) {
-        boolean isByContent = isTrue("Upstash-Content-Based-Deduplication");
+        boolean isByContent = isTrue(Option.CONTENT_DEDUPLICATION.header());
         long windowMillis = deduplicationWindowMillis();
-        return find("Upstash-Deduplication-Id")
-                .map(id -> Names.requireId("Upstash-Deduplication-Id", id))
+        return find(Option.DEDUPLICATION_ID.header())
+                .map(id -> Names.requireId(Option.DEDUPLICATION_ID.header(), id))
                 .map(id -> new Publication.Deduplication(id, windowMillis))
                 .or(() -> isByContent
                         ? Optional.of(deduplicationBy(Kind.CONTENT, DeduplicationIds.ofContent(spec)))
@@ -200,7 +198,7 @@ public final class MessageOptions {
     }
 
     private long deduplicationWindowMillis() {
-        String name = "Upstash-Deduplication-Window";
+        String name = Option.DEDUPLICATION_WINDOW.header();
         return find(name)
                 .map(window -> Publication.Deduplication.windowOf(name, window))
                 .orElse(Publication.Deduplication.DEFAULT_WINDOW_MILLIS);

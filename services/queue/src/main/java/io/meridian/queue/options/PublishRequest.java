@@ -27,7 +27,7 @@ import java.util.Optional;
  * @param queue the FIFO queue; empty for none
  */
 public record PublishRequest(String destination, String queue, MessageOptions options, Bytes body) {
-    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    private static final String IDEMPOTENCY_KEY = Option.IDEMPOTENCY_KEY.header();
 
     /** Reads a request whose route ends with the parameter {@code {destination...}}. */
     public static PublishRequest of(Request request) {

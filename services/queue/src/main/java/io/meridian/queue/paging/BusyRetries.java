@@ -5,6 +5,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.queue.api.QueueCall;
+import io.meridian.time.NodeClock;
 import java.time.Duration;
 
 /**
@@ -13,6 +14,10 @@ import java.time.Duration;
  */
 public final class BusyRetries {
     private static final Duration PAUSE = Duration.ofMillis(250);
+    /**
+     * Limit (queue-steps): Bulk operation: a later step's wait for a busy database | {PAUSES_PER_STEP_MAX} pauses of
+     * {PAUSE} | 429, with the number of items done
+     */
     private static final int PAUSES_PER_STEP_MAX = 40;
 
     private final QueueCall call;
@@ -30,7 +35,7 @@ public final class BusyRetries {
                 return result;
             } catch (CommandException refused) {
                 boolean mayWait = hasBegun && refused.reply().kind() == FailureKind.BUSY;
-                if (!mayWait || pauses == PAUSES_PER_STEP_MAX || !pause(PAUSE)) {
+                if (!mayWait || pauses == PAUSES_PER_STEP_MAX || !pause(PAUSE, call.clock())) {
                     throw refused;
                 }
             }
@@ -38,9 +43,9 @@ public final class BusyRetries {
     }
 
     /** Returns false if the thread was interrupted. */
-    public static boolean pause(Duration duration) {
+    public static boolean pause(Duration duration, NodeClock clock) {
         try {
-            Thread.sleep(duration);
+            clock.sleep(duration);
             return true;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

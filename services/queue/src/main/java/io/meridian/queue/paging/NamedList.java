@@ -25,6 +25,10 @@ import java.util.stream.Stream;
 public final class NamedList {
     private static final String CURSOR_HEADER = "Upstash-Cursor";
     private static final int BYTES_MAX = 16 << 20;
+    /**
+     * Limit (messages): List of schedules, queues, flow-control keys or URL groups | {READS_MAX} reads; no further one
+     * after {BYTES_MAX} | 413, or a cursor if the request has {@code count}
+     */
     private static final int READS_MAX = 100;
 
     private final Parameters parameters;

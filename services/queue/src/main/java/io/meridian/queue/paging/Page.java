@@ -17,7 +17,10 @@ import java.util.Optional;
  * @param rest empty on the last page
  */
 public record Page<T>(List<T> matches, Optional<Cursor> rest) {
-    /** A page takes no further match once it has this many bytes, so it exceeds them by at most one match. */
+    /**
+     * Limit (messages): Page of messages, dead letters or events | {Parameters.COUNT_MAX} items; no further one after
+     * {BYTES_MAX}, or after {READS_MAX} reads if it has one | It has a cursor
+     */
     private static final long BYTES_MAX = 4 << 20;
 
     /** After this many reads a page that has a match is returned, although it is not full. */

@@ -30,7 +30,12 @@ public final class Parameters {
     /** The most items in a page, and the most ids in a request. */
     public static final int COUNT_MAX = 1_000;
 
-    /** A search compares each row with each of a filter's values. */
+    /**
+     * Limit (messages): Filter | {VALUES_MAX} values per parameter, {COUNT_MAX} ids, and a body of {BODY_BYTES_MAX} |
+     * 400
+     *
+     * <p>A search compares each row with each of a filter's values.
+     */
     private static final int VALUES_MAX = 100;
 
     private static final int BODY_BYTES_MAX = 256 << 10;

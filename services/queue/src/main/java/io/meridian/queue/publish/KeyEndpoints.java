@@ -19,8 +19,16 @@ import java.util.Set;
 public final class KeyEndpoints {
     public static final List<QueueEndpoint> ALL = List.of(
             new QueueEndpoint(
-                    Set.of(HttpMethod.GET), "/v2/keys", QueueEndpoint.Right.WRITE, call -> responseOf(keysOf(call))),
-            QueueEndpoint.post("/v2/keys/rotate", KeyEndpoints::rotate));
+                    Set.of(HttpMethod.GET),
+                    "/v2/keys",
+                    "Returns the signing keys `current` and `next`.",
+                    QueueEndpoint.Right.WRITE,
+                    call -> responseOf(keysOf(call))),
+            QueueEndpoint.post(
+                    "/v2/keys/rotate",
+                    "Makes the next signing key current; with the body `{\"retire\":\"KEY\"}`, only if that is "
+                            + "the current one.",
+                    KeyEndpoints::rotate));
 
     private KeyEndpoints() {}
 

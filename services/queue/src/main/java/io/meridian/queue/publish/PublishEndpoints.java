@@ -33,10 +33,21 @@ import java.util.stream.IntStream;
 /** Publishes single messages and batches. Each request is checked completely, and then stored by one operation. */
 public final class PublishEndpoints {
     public static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.post("/v2/publish/{destination...}", PublishEndpoints::publish),
-            QueueEndpoint.post("/v1/publish/{destination...}", PublishEndpoints::publish),
-            QueueEndpoint.post("/v2/enqueue/{queue}/{destination...}", PublishEndpoints::enqueue),
-            QueueEndpoint.post("/v2/batch", PublishEndpoints::batch));
+            QueueEndpoint.post(
+                    "/v2/publish/{destination...}",
+                    "Publishes the body to a URL or a URL group, and returns `messageId` and `url`, or an "
+                            + "array of these for a group. A duplicate gets 202, the first id and `deduplicated`. The "
+                            + "URL is decoded if its scheme is percent-encoded, and its fragment is not sent.",
+                    PublishEndpoints::publish),
+            QueueEndpoint.post("/v1/publish/{destination...}", "The same as `/v2/publish`.", PublishEndpoints::publish),
+            QueueEndpoint.post(
+                    "/v2/enqueue/{queue}/{destination...}",
+                    "Publishes through a FIFO queue, and creates that queue if necessary.",
+                    PublishEndpoints::enqueue),
+            QueueEndpoint.post(
+                    "/v2/batch",
+                    "Publishes an array of `{destination, headers, body, queue}`, all or none.",
+                    PublishEndpoints::batch));
 
     private PublishEndpoints() {}
 

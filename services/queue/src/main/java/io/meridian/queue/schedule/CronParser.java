@@ -16,7 +16,11 @@ import java.util.concurrent.TimeUnit;
 
 /** Parses a {@link Cron}. It follows parser.go of robfig/cron 3, and also takes 7 for Sunday, as crontab does. */
 final class CronParser {
+    /**
+     * Limit (messages): Cron expression | {LENGTH_MAX} characters; at least {INTERVAL_MILLIS_MIN} between ticks | 400
+     */
     private static final int LENGTH_MAX = 512;
+
     private static final long INTERVAL_MILLIS_MIN = 1_000;
     private static final long INTERVAL_MILLIS_MAX = TimeUnit.DAYS.toMillis(366);
 

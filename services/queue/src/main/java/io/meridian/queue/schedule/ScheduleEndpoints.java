@@ -27,6 +27,7 @@ import io.meridian.queue.common.Sha256;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.json.MessageJson;
 import io.meridian.queue.options.MessageOptions;
+import io.meridian.queue.options.Option;
 import io.meridian.queue.options.PublishRequest;
 import io.meridian.queue.paging.NamedList;
 import io.meridian.queue.paging.Parameters;
@@ -40,24 +41,48 @@ import java.util.stream.LongStream;
 
 /** The endpoints of schedules. */
 public final class ScheduleEndpoints {
-    public static final String CRON = "Upstash-Cron";
+    public static final String CRON = Option.CRON.header();
 
     /** The SDKs send PATCH, and the documentation says POST. */
     private static final Set<HttpMethod> PATCH_OR_POST = Set.of(HttpMethod.PATCH, HttpMethod.POST);
 
     public static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/schedules", ScheduleEndpoints::list),
-            QueueEndpoint.get("/v2/schedules/{id}", call -> Json.ok(jsonOf(call.run(new ReadSchedule(idOf(call)))))),
-            QueueEndpoint.delete("/v2/schedules/{id}", ScheduleEndpoints::delete),
+            QueueEndpoint.get(
+                    "/v2/schedules",
+                    "Lists the schedules in name order. Bodies beyond its limit, or all with "
+                            + "`omitBodies=true`, are marked with `bodyOmitted`.",
+                    ScheduleEndpoints::list),
+            QueueEndpoint.get(
+                    "/v2/schedules/{id}",
+                    "Returns a schedule.",
+                    call -> Json.ok(jsonOf(call.run(new ReadSchedule(idOf(call)))))),
+            QueueEndpoint.delete("/v2/schedules/{id}", "Deletes a schedule, if it exists.", ScheduleEndpoints::delete),
             new QueueEndpoint(
-                    PATCH_OR_POST, "/v2/schedules/{id}/pause", QueueEndpoint.Right.WRITE, ScheduleEndpoints::pause),
+                    PATCH_OR_POST,
+                    "/v2/schedules/{id}/pause",
+                    "Pauses a schedule, whose ticks are then dropped.",
+                    QueueEndpoint.Right.WRITE,
+                    ScheduleEndpoints::pause),
             new QueueEndpoint(
-                    PATCH_OR_POST, "/v2/schedules/{id}/resume", QueueEndpoint.Right.WRITE, ScheduleEndpoints::resume),
+                    PATCH_OR_POST,
+                    "/v2/schedules/{id}/resume",
+                    "Resumes a schedule.",
+                    QueueEndpoint.Right.WRITE,
+                    ScheduleEndpoints::resume),
             QueueEndpoint.post(
-                    "/v2/schedules/{destination...}", call -> create(call, PublishRequest.of(call.request()))),
-            QueueEndpoint.get("/v2/meridian/cron", ScheduleEndpoints::preview));
+                    "/v2/schedules/{destination...}",
+                    "Creates or replaces a schedule, and returns its `scheduleId`. It takes the headers of a "
+                            + "message, except those for deduplication and `Upstash-Not-Before`.",
+                    call -> create(call, PublishRequest.of(call.request()))),
+            QueueEndpoint.get(
+                    "/v2/meridian/cron",
+                    "Returns the next `ticks` of an `expression`: 5, or a `count` of up to 100.",
+                    ScheduleEndpoints::preview));
 
-    /** The limit on the total size of the bodies in one list. */
+    /**
+     * Limit (messages): List of schedules: bodies | {LISTED_BODY_BYTES_MAX} | Omitted, and marked with
+     * {@code bodyOmitted}
+     */
     private static final long LISTED_BODY_BYTES_MAX = 2 << 20;
 
     private static final int PREVIEW_TICKS = 5;
@@ -75,15 +100,15 @@ public final class ScheduleEndpoints {
         refuseOptionsOfSingleMessages(options);
         PublishRequest request = given.withGroupDefaults(call);
         if (request.queue().isEmpty()) {
-            request = request.withQueue(options.find("Upstash-Queue-Name").orElse(""));
+            request = request.withQueue(options.find(Option.QUEUE_NAME.header()).orElse(""));
         }
         Publication publication = request.toPublication(call);
         // The operation checks this too, but only after the body has been replicated.
         QueueError.requireQuota(
                 "maxMessageSize", request.body().length(), call.limits().messageBytes());
-        String id = options.find("Upstash-Schedule-Id")
+        String id = options.find(Option.SCHEDULE_ID.header())
                 .map(chosen -> Names.require("schedule id", chosen))
-                .or(() -> options.find("Idempotency-Key").map(key -> idOfRequest(key, expression, given)))
+                .or(() -> options.find(Option.IDEMPOTENCY_KEY.header()).map(key -> idOfRequest(key, expression, given)))
                 // Chosen here, so that a replay after a failover gives the schedule the id that later writes name.
                 .orElseGet(() -> "scd_" + UUID.randomUUID().toString().replace("-", ""));
         Schedule.Template template = new Schedule.Template(publication.spec(), publication.delayMillis());
@@ -93,12 +118,12 @@ public final class ScheduleEndpoints {
 
     /** Deduplication would silently drop ticks. A URL group's defaults for these options are ignored. */
     private static void refuseOptionsOfSingleMessages(MessageOptions options) {
-        if (options.find("Upstash-Deduplication-Id").isPresent()
-                || options.isTrue("Upstash-Content-Based-Deduplication")) {
+        if (options.find(Option.DEDUPLICATION_ID.header()).isPresent()
+                || options.isTrue(Option.CONTENT_DEDUPLICATION.header())) {
             throw QueueError.INVALID.because(
                     "a schedule cannot deduplicate its messages; to create it only once, give it an Upstash-Schedule-Id");
         }
-        if (options.find("Upstash-Not-Before").isPresent()) {
+        if (options.find(Option.NOT_BEFORE.header()).isPresent()) {
             throw QueueError.INVALID.because(
                     "a schedule cannot have Upstash-Not-Before; Upstash-Delay delays each tick");
         }

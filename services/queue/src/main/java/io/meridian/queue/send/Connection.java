@@ -3,6 +3,7 @@ package io.meridian.queue.send;
 
 import io.meridian.engine.Bytes;
 import io.meridian.queue.destination.Destination;
+import io.meridian.time.NodeClock;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection to one checked address. It carries one request at a time, and runs on its event loop. */
 final class Connection extends ChannelInboundHandlerAdapter {
+    /**
+     * Limit (messages): Destination's response: headers | {HEADER_BYTES_MAX} | The attempt fails, unless the status is
+     * 2xx
+     */
     static final int HEADER_BYTES_MAX = 32 << 10;
 
     private static final int CHUNK_BYTES = 64 << 10;
@@ -48,13 +53,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         void closed(@Nullable Throwable cause);
     }
 
+    private final NodeClock clock;
     private final ConnectionPool pool;
     private final DiscardRate discardRate;
     private final ConnectionPool.Key key;
     private final InetAddress address;
     private final Channel channel;
     private final ChannelFuture connected;
-    private final long openedNanos = System.nanoTime();
+    private final long openedNanos;
 
     private @Nullable Listener listener;
     private long expiryNanos;
@@ -70,6 +76,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Starts to connect. The address is used as it is: nothing is resolved again. */
     Connection(SendLoop loop, ConnectionPool.Key key, InetAddress address, int timeoutMillis) {
+        this.clock = loop.clock();
+        this.openedNanos = clock.nanos();
         this.pool = loop.pool();
         this.discardRate = loop.discardRate();
         this.key = key;
@@ -114,7 +122,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         listener = responseListener;
         isHeadRequest = request.isHead();
         isWritten = false;
-        progressNanos = System.nanoTime();
+        progressNanos = clock.nanos();
         hasResponseBytes = false;
         unchargedBytes = -keptBytesMax;
         write(request.head(), request.body());
@@ -130,7 +138,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         // A failed write needs no handling: reading then finds the response, or the end of the connection.
         channel.writeAndFlush(chunk).addListener(written -> {
             if (written.isSuccess()) {
-                progressNanos = System.nanoTime();
+                progressNanos = clock.nanos();
                 isWritten = length == body.length();
                 if (!isWritten && listener != null) {
                     write(Bytes.EMPTY, body.slice(length, body.length()));
@@ -149,7 +157,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Whether the socket has taken nothing of an incomplete request for this long. */
     boolean isStalledFor(long millis) {
-        return !isWritten && System.nanoTime() - progressNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
+        return !isWritten && clock.nanos() - progressNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     boolean hasResponseBytes() {
@@ -161,7 +169,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * means that it had the request and failed on it.
      */
     boolean mayHaveBeenStale() {
-        return requests > 1 && (!isWritten || System.nanoTime() - progressNanos < STALE_CLOSE_NANOS);
+        return requests > 1 && (!isWritten || clock.nanos() - progressNanos < STALE_CLOSE_NANOS);
     }
 
     void setReading(boolean isReading) {
@@ -187,13 +195,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Returns the connection to the pool after a complete response. */
     void release(long idleMillis) {
         listener = null;
-        expiryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
+        expiryNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
         setReading(true);
         pool.put(this);
     }
 
     boolean isUsable() {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         return isWritten && isOpen() && now - expiryNanos < 0 && now - openedNanos < LIFETIME_NANOS;
     }
 

@@ -15,7 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The idle connections of one event loop. Databases never share a connection. */
 final class ConnectionPool {
+    /**
+     * Limit (dispatcher): Idle connections | {PER_DATABASE_MAX} per database, {TOTAL_MAX} per event loop;
+     * {SenderSettings.IDLE_MILLIS}, or less if {@code Keep-Alive} says so; none is reused after
+     * {Connection.LIFETIME_NANOS} | Closed
+     */
     static final int PER_DATABASE_MAX = 256;
+
     static final int TOTAL_MAX = 1_024;
 
     private static final long SWEEP_MILLIS = 1_000;

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * against the current rules. A name is resolved once and the checked address is used, which defeats DNS rebinding.
  */
 final class Dialer {
+    /**
+     * Limit (dispatcher): Connecting to a destination | {ADDRESSES_MAX} addresses; {FALLBACK_MILLIS} each, and
+     * {SenderSettings.CONNECT_MILLIS} for the last; {SenderSettings.CONNECT_MILLIS} for TLS | The attempt fails
+     */
     private static final int ADDRESSES_MAX = 8;
     /** An address that drops packets gets only this long while others remain to be tried. */
     private static final int FALLBACK_MILLIS = 3_000;

@@ -152,7 +152,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
         long own = delivery.message().spec().target().timeoutMillis();
         long limit = policy.limits().timeoutMillis();
         timeoutMillis = own > 0 ? Math.min(own, limit) : limit;
-        startNanos = System.nanoTime();
+        startNanos = loop.clock().nanos();
         timer = after(Math.min(timeoutMillis, CHECK_MILLIS), this::check);
         send();
     }
@@ -312,7 +312,8 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
 
     /** Runs every second while the request is needed, and then at the timeout. Most attempts end before it does. */
     private void check() {
-        long leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        long leftMillis =
+                timeoutMillis - TimeUnit.NANOSECONDS.toMillis(loop.clock().nanos() - startNanos);
         long stallMillis = loop.shared().settings().stallMillis();
         if (leftMillis <= 0) {
             cut("no complete response within the timeout of " + timeoutMillis + " ms");

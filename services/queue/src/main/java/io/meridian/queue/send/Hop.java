@@ -23,7 +23,11 @@ import java.util.regex.Pattern;
  * @param redirects how many have led here
  */
 record Hop(String url, List<Header> headers, boolean mayRedirect, int redirects) {
+    /**
+     * Limit (messages): Destination's response: redirects, if they are followed | {REDIRECTS_MAX} | The attempt fails
+     */
     private static final int REDIRECTS_MAX = 5;
+
     private static final int QUOTED_CHARS_MAX = 300;
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:");
 

@@ -5,6 +5,7 @@ import io.meridian.queue.destination.ClusterPorts;
 import io.meridian.queue.destination.Destination;
 import io.meridian.queue.destination.DestinationRules;
 import io.meridian.queue.destination.Lookups;
+import io.meridian.time.NodeClock;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -31,14 +32,15 @@ final class SendLoop {
             LongSupplier wallMillis,
             Lookups lookups,
             TlsClient tls,
-            ResponseBudget budget) {}
+            ResponseBudget budget,
+            NodeClock clock) {}
 
     private final Shared shared;
     private final EventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("queue-send", true), NioIoHandler.newFactory());
     private final EventLoop thread = group.next();
     private final ConnectionPool pool = new ConnectionPool(thread);
-    private final DiscardRate discardRate = new DiscardRate();
+    private final DiscardRate discardRate;
     private final Signer signer = new Signer();
     private final Set<Exchange> exchanges = new HashSet<>();
     private final Map<List<String>, DestinationRules> parsedRules = new HashMap<>();
@@ -46,7 +48,13 @@ final class SendLoop {
     private boolean isClosed;
 
     SendLoop(Shared shared) {
+        this.discardRate = new DiscardRate(shared.clock());
         this.shared = shared;
+    }
+
+    /** The node's clock. */
+    NodeClock clock() {
+        return shared.clock();
     }
 
     Shared shared() {

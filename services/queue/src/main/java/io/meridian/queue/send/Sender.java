@@ -7,6 +7,7 @@ import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.destination.ClusterPorts;
 import io.meridian.queue.destination.Lookups;
+import io.meridian.time.NodeClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
@@ -26,14 +27,15 @@ public final class Sender implements AutoCloseable {
     // Guarded by the monitor.
     private boolean isClosed;
 
-    public Sender(ClusterPorts cluster, LongSupplier wallMillis, SenderSettings settings) {
+    public Sender(ClusterPorts cluster, LongSupplier wallMillis, SenderSettings settings, NodeClock clock) {
         this.shared = new SendLoop.Shared(
                 settings,
                 cluster,
                 wallMillis,
                 new Lookups(settings.resolver(), settings.connectMillis()),
                 new TlsClient(settings.authorities()),
-                new ResponseBudget(settings.responseBytes()));
+                new ResponseBudget(settings.responseBytes()),
+                clock);
     }
 
     /** Starts one attempt, without blocking. After {@link #close}, the attempt is returned at once. */

@@ -23,8 +23,16 @@ public record SenderSettings(
         long drainMillis,
         long idleMillis,
         long responseBytes) {
+    private static final int CONNECT_MILLIS = 10_000;
+    /** Limit (dispatcher): Receiver that stops reading a request | {STALL_MILLIS} | The attempt fails */
+    private static final long STALL_MILLIS = 30_000;
+
+    private static final long DRAIN_MILLIS = 10_000;
+    private static final long IDLE_MILLIS = 30_000;
+
     /** The system's resolver, and the standard timeouts. */
     public static SenderSettings of(List<X509Certificate> authorities, long responseBytes) {
-        return new SenderSettings(Resolver.SYSTEM, authorities, 10_000, 30_000, 10_000, 30_000, responseBytes);
+        return new SenderSettings(
+                Resolver.SYSTEM, authorities, CONNECT_MILLIS, STALL_MILLIS, DRAIN_MILLIS, IDLE_MILLIS, responseBytes);
     }
 }

@@ -32,19 +32,44 @@ final class DeadRunEndpoints {
     private static final String DLQ = "/v2/workflows/dlq";
 
     static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/dlq", DeadRunEndpoints::listBySource),
-            QueueEndpoint.get(DLQ, DeadRunEndpoints::list),
-            QueueEndpoint.get(DLQ + "/{id}", DeadRunEndpoints::read),
-            QueueEndpoint.delete(DLQ, DeadRunEndpoints::delete),
-            QueueEndpoint.delete(DLQ + "/{id}", DeadRunEndpoints::deleteOne),
+            QueueEndpoint.get(
+                    "/v2/dlq",
+                    "Lists the dead letters of messages, with the first 2 KiB of the last response; with "
+                            + "`source=workflow`, the failed runs.",
+                    DeadRunEndpoints::listBySource),
+            QueueEndpoint.get(DLQ, "Lists the failed runs.", DeadRunEndpoints::list),
+            QueueEndpoint.get(DLQ + "/{id}", "Returns a failed run.", DeadRunEndpoints::read),
+            QueueEndpoint.delete(
+                    DLQ,
+                    "Deletes the failed runs that `dlqIds` or the filters select: `count` of them, or all.",
+                    DeadRunEndpoints::delete),
+            QueueEndpoint.delete(DLQ + "/{id}", "Deletes a failed run.", DeadRunEndpoints::deleteOne),
             // The spelling of Upstash's MCP server.
-            QueueEndpoint.delete(DLQ + "/delete/{id}", DeadRunEndpoints::deleteOne),
-            QueueEndpoint.post(DLQ + "/resume", call -> retry(call, true)),
-            QueueEndpoint.post(DLQ + "/restart", call -> retry(call, false)),
-            QueueEndpoint.post(DLQ + "/resume/{id}", call -> retryOne(call, true)),
-            QueueEndpoint.post(DLQ + "/restart/{id}", call -> retryOne(call, false)),
-            QueueEndpoint.post(DLQ + "/callback/{id}", DeadRunEndpoints::retryCallback),
-            QueueEndpoint.delete(DLQ + "/callback/{id}", DeadRunEndpoints::cancelCallback));
+            QueueEndpoint.delete(DLQ + "/delete/{id}", "Deletes a failed run.", DeadRunEndpoints::deleteOne),
+            QueueEndpoint.post(
+                    DLQ + "/resume",
+                    "Resumes up to 50 failed runs, and returns a cursor for the rest.",
+                    call -> retry(call, true)),
+            QueueEndpoint.post(
+                    DLQ + "/restart",
+                    "Restarts up to 50 failed runs, and returns a cursor for the rest.",
+                    call -> retry(call, false)),
+            QueueEndpoint.post(
+                    DLQ + "/resume/{id}",
+                    "Resumes a failed run with the results of its finished steps.",
+                    call -> retryOne(call, true)),
+            QueueEndpoint.post(
+                    DLQ + "/restart/{id}",
+                    "Restarts a failed run without the results of its steps.",
+                    call -> retryOne(call, false)),
+            QueueEndpoint.post(
+                    DLQ + "/callback/{id}",
+                    "Retries a failed run's failure callback.",
+                    DeadRunEndpoints::retryCallback),
+            QueueEndpoint.delete(
+                    DLQ + "/callback/{id}",
+                    "Cancels a failed run's failure callback.",
+                    DeadRunEndpoints::cancelCallback));
 
     private static final int LIST_COUNT = 100;
     private static final int RETRIED_MAX = 50;

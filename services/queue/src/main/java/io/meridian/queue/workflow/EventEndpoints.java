@@ -27,17 +27,29 @@ import java.util.Set;
 /** Lets steps wait for events, and sends events: by a notification, or by a request to a webhook. */
 final class EventEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.post("/v2/wait/{event}", EventEndpoints::await),
-            QueueEndpoint.post("/v2/notify/{event}", EventEndpoints::notifyWaiters),
-            QueueEndpoint.post("/v2/notify/{run}/{event}", EventEndpoints::notifyRun),
-            QueueEndpoint.get("/v2/waiters/{event}", EventEndpoints::waiters),
+            QueueEndpoint.post("/v2/wait/{event}", "Submits a step that waits for an event.", EventEndpoints::await),
+            QueueEndpoint.post(
+                    "/v2/notify/{event}",
+                    "Sends an event to all runs that wait for it.",
+                    EventEndpoints::notifyWaiters),
+            QueueEndpoint.post(
+                    "/v2/notify/{run}/{event}",
+                    "Sends an event to one run, and stores it if the run does not wait for it yet.",
+                    EventEndpoints::notifyRun),
+            QueueEndpoint.get("/v2/waiters/{event}", "Lists the runs that wait for an event.", EventEndpoints::waiters),
             new QueueEndpoint(
                     Set.of(),
                     "/v2/workflows/hooks/{database}/{run}/{event}",
+                    "A webhook: sends the request to a run as an event. It stays valid when the run is "
+                            + "resumed, and uses no command quota. An unknown database, run or event gives the same "
+                            + "404.",
                     QueueEndpoint.Right.WEBHOOK,
                     EventEndpoints::webhook));
 
-    /** A notification wakes all waiters, but its response lists only this many. */
+    /**
+     * Limit (workflows): Waiters in a response | {WorkflowLimits.ROWS_MAX} listed; {LISTED_MAX} notified | The others
+     * are left out, but are notified
+     */
     private static final int LISTED_MAX = 10_000;
 
     private EventEndpoints() {}

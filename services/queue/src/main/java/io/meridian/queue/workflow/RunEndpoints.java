@@ -42,20 +42,53 @@ import java.util.concurrent.TimeUnit;
 /** Triggers runs without an SDK, ends and cancels them, and reads their entries and their log. */
 final class RunEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.post("/v2/trigger/{destination...}", RunEndpoints::trigger),
-            QueueEndpoint.post("/v2/batch/trigger", RunEndpoints::triggerBatch),
+            QueueEndpoint.post(
+                    "/v2/trigger/{destination...}",
+                    "Starts a run without an SDK. A repeat with the same `Idempotency-Key`, destination and "
+                            + "body gets the same run id, and is deduplicated.",
+                    RunEndpoints::trigger),
+            QueueEndpoint.post(
+                    "/v2/batch/trigger", "Starts a run for each item of a batch.", RunEndpoints::triggerBatch),
             // The entries have the secrets of webhooks, with which anyone could change the run.
             new QueueEndpoint(
-                    Set.of(HttpMethod.GET), "/v2/workflows/runs/{id}", QueueEndpoint.Right.WRITE, RunEndpoints::fetch),
-            QueueEndpoint.delete("/v2/workflows/runs/{id}", RunEndpoints::end),
-            QueueEndpoint.delete("/v2/workflows/runs", RunEndpoints::cancel),
-            QueueEndpoint.get("/v2/workflows/events", call -> log(call, true)),
-            QueueEndpoint.get("/v2/workflows/logs", call -> log(call, false)),
-            QueueEndpoint.get("/v2/meridian/workflows/runs/{id}", RunEndpoints::await));
+                    Set.of(HttpMethod.GET),
+                    "/v2/workflows/runs/{id}",
+                    "Returns the step results of an unfinished run, unless they are redacted. The SDK fetches"
+                            + " them if they are too large to deliver.",
+                    QueueEndpoint.Right.WRITE,
+                    RunEndpoints::fetch),
+            QueueEndpoint.delete(
+                    "/v2/workflows/runs/{id}",
+                    "Cancels a run; with `cancel=false`, finishes it with the body as its result.",
+                    RunEndpoints::end),
+            QueueEndpoint.delete(
+                    "/v2/workflows/runs",
+                    "Cancels the runs that `workflowRunIds` or the filters select: `count` of them, or all. "
+                            + "The filter `workflowRunId` is not split at commas, so repeat it.",
+                    RunEndpoints::cancel),
+            QueueEndpoint.get(
+                    "/v2/workflows/events",
+                    "Lists the run log like `/v2/workflows/logs`; without `groupBy`, also all `events` of the"
+                            + " page's runs.",
+                    call -> log(call, true)),
+            QueueEndpoint.get(
+                    "/v2/workflows/logs",
+                    "Lists the run log, newest first. `state` is that of the run or of any step, and "
+                            + "`workflowRuns=ID@CREATED` overrides the other filters. `trimBody=N` cuts payloads and "
+                            + "results, and -1 omits them. `rawSteps=true` adds the ungrouped steps, and `steps=false` "
+                            + "omits all.",
+                    call -> log(call, false)),
+            QueueEndpoint.get(
+                    "/v2/meridian/workflows/runs/{id}",
+                    "Returns a run's state and result; with `wait=30s`, as soon as it has ended or the wait "
+                            + "is over.",
+                    RunEndpoints::await));
 
     private static final int LOG_COUNT = 10;
     private static final int ID_DIGITS = 32;
+    /** Limit (workflows): Request that waits for a run's result | {WAIT_MILLIS_MAX} | The run is returned as it is */
     private static final long WAIT_MILLIS_MAX = 30_000;
+
     private static final long POLL_MILLIS_MIN = 20;
     private static final long POLL_MILLIS_MAX = 500;
 
@@ -238,13 +271,14 @@ final class RunEndpoints {
                 .one("wait")
                 .map(wait -> Durations.millisOf("wait", wait))
                 .orElse(0L);
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, WAIT_MILLIS_MAX));
+        long deadline = call.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, WAIT_MILLIS_MAX));
         for (long pauseMillis = POLL_MILLIS_MIN; ; pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS_MAX)) {
             RunView view = call.run(new RunQueries.ReadRun(id)).orElseThrow(() -> RunOperations.notFound(id));
-            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            long leftMillis =
+                    TimeUnit.NANOSECONDS.toMillis(deadline - call.clock().nanos());
             if (view.ending().isPresent()
                     || leftMillis <= 0
-                    || !BusyRetries.pause(Duration.ofMillis(Math.min(pauseMillis, leftMillis)))) {
+                    || !BusyRetries.pause(Duration.ofMillis(Math.min(pauseMillis, leftMillis)), call.clock())) {
                 return Json.ok(RunJson.of(view));
             }
         }

@@ -17,6 +17,7 @@ import io.meridian.engine.queue.model.Receipt;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.http.Request;
 import io.meridian.queue.api.QueueCall;
+import io.meridian.time.NodeClock;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -53,6 +54,11 @@ class CancellationTest {
             @Override
             public boolean mayWrite() {
                 return true;
+            }
+
+            @Override
+            public NodeClock clock() {
+                return NodeClock.ofSystem();
             }
 
             @Override

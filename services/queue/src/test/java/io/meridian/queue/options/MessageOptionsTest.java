@@ -20,6 +20,7 @@ import io.meridian.http.Request;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.json.MessageJson;
+import io.meridian.time.NodeClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,6 +47,11 @@ class MessageOptionsTest {
         @Override
         public boolean mayWrite() {
             return true;
+        }
+
+        @Override
+        public NodeClock clock() {
+            return NodeClock.ofSystem();
         }
 
         @Override

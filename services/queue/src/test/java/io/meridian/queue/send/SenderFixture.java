@@ -13,6 +13,7 @@ import io.meridian.engine.queue.model.Target;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.destination.ClusterPorts;
 import io.meridian.queue.destination.DestinationRules;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -91,7 +92,8 @@ final class SenderFixture implements AfterEachCallback {
                             stallMillis,
                             drainMillis,
                             idleMillis,
-                            responseBytes));
+                            responseBytes),
+                    NodeClock.ofSystem());
         }
         return sender;
     }
