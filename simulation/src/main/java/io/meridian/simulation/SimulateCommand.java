@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation;
+
+import io.meridian.simulation.campaign.Campaign;
+import io.meridian.simulation.campaign.Coverage;
+import io.meridian.simulation.campaign.Failure;
+import io.meridian.simulation.campaign.Mutant;
+import io.meridian.simulation.campaign.Worker;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.patch.UnknownJdkException;
+import io.meridian.simulation.plan.Pair;
+import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.plan.RandomPlans;
+import io.meridian.simulation.scenario.Report;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code meridian simulate}. */
+@Command(
+        name = "meridian simulate",
+        description =
+                "Runs whole clusters in virtual time, with random operations and faults, and checks their invariants.",
+        sortOptions = false,
+        footer = {
+            "",
+            "Exits with 1 if an invariant is violated, with 3 if a campaign has missed a pair of operations and faults,"
+                    + " and with 2 if it cannot run."
+        })
+public final class SimulateCommand implements Callable<Integer> {
+    private static final int VIOLATED = 1;
+    private static final int PAIR_MISSED = 3;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Runs the plan of this seed, or begins a campaign with it.")
+    private @Nullable Long seed;
+
+    @Option(names = "--plan", paramLabel = "FILE", description = "Runs a saved plan; with --seed, on another schedule.")
+    private @Nullable Path planFile;
+
+    @Option(names = "--minutes", paramLabel = "N", description = "Runs a campaign for this long.")
+    private @Nullable Double minutes;
+
+    @Option(names = "--scenarios", paramLabel = "N", description = "Runs a campaign of this many scenarios.")
+    private @Nullable Integer scenarios;
+
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            description = "How many JVMs a campaign uses (default: one per core).")
+    private int workers = Runtime.getRuntime().availableProcessors();
+
+    @Option(
+            names = "--failures",
+            paramLabel = "N",
+            description = "Ends a campaign after this many failures (default: ${DEFAULT-VALUE}).")
+    private int failuresMax = 1;
+
+    @Option(
+            names = "--shrink",
+            negatable = true,
+            description = "Whether to shrink a plan that fails (default: only a campaign's first).")
+    private @Nullable Boolean shrinks;
+
+    @Option(names = "--mutant", paramLabel = "NAME", description = "Puts an old bug from simulation/mutants back.")
+    private @Nullable String mutant;
+
+    @Option(
+            names = "--out",
+            paramLabel = "FOLDER",
+            description = "Where to keep plans and timelines (default: ${DEFAULT-VALUE}).")
+    private Path out = root().resolve("simulation/target/runs");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    boolean showsHelp;
+
+    public static void main(String[] arguments) {
+        // Otherwise the workers would finish their scenarios after Ctrl-C.
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        return new CommandLine(new SimulateCommand()).setExecutionExceptionHandler((failed, line, _) -> {
+            if (!(failed instanceof IOException
+                    || failed instanceof IllegalArgumentException
+                    || failed instanceof UnknownJdkException)) {
+                throw failed;
+            }
+            line.getErr().println("meridian simulate: " + failed.getMessage());
+            return CommandLine.ExitCode.USAGE;
+        });
+    }
+
+    private static Path root() {
+        return Path.of(System.getProperty("meridian.root", ""));
+    }
+
+    private void print(String text) {
+        spec.commandLine().getOut().println(text);
+        spec.commandLine().getOut().flush();
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        boolean isCampaign = minutes != null || scenarios != null;
+        if (isCampaign ? planFile != null : planFile == null && seed == null) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "give --seed or --plan for one scenario, or --minutes or --scenarios for a campaign");
+        }
+        if (workers < 1
+                || failuresMax < 1
+                || (scenarios != null && scenarios < 1)
+                || (minutes != null && !(minutes > 0))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--minutes, --scenarios, --workers and --failures must be positive");
+        }
+        return isCampaign ? runCampaign(build().optimized()) : runOne(plan(), build());
+    }
+
+    private Plan plan() {
+        if (planFile == null) {
+            return RandomPlans.of(Objects.requireNonNull(seed));
+        }
+        try {
+            Plan saved = Plan.parse(Files.readString(planFile));
+            return seed == null ? saved : saved.withSeed(seed);
+        } catch (IOException | IllegalArgumentException unusable) {
+            String reason = unusable instanceof NoSuchFileException ? "there is no such file" : unusable.getMessage();
+            throw new IllegalArgumentException("cannot use the plan " + planFile + ": " + reason, unusable);
+        }
+    }
+
+    private Worker.Build build() throws IOException {
+        Path module = root().resolve("simulation");
+        Worker.Build build = Worker.Build.current(module.resolve("target/jdk"));
+        if (mutant == null) {
+            return build;
+        }
+        List<String> known = Mutant.namesIn(module.resolve("mutants"));
+        if (!known.contains(mutant)) {
+            throw new IllegalArgumentException("there is no mutant '" + mutant + "': expected one of " + known);
+        }
+        return Mutant.read(module.resolve("mutants"), mutant)
+                .compile(build, root(), module.resolve("target/mutants").resolve(mutant));
+    }
+
+    private int runOne(Plan plan, Worker.Build build) throws IOException {
+        print("running a plan of " + plan.steps().size() + " steps, with seed " + plan.seed());
+        try (Worker worker = new Worker(build)) {
+            Report report = worker.run(plan, true);
+            print(String.format(
+                    Locale.ROOT,
+                    "%.1f simulated seconds, %d thread switches, %d acknowledged writes, hash %016x",
+                    report.simulatedSeconds(),
+                    report.steps(),
+                    report.acknowledgedWrites(),
+                    report.hash()));
+            if (!report.hasPassed()) {
+                explain(new Failure(plan, report), Boolean.TRUE.equals(shrinks), worker);
+                return VIOLATED;
+            }
+            Path folder = Files.createDirectories(folderOf(plan));
+            Files.writeString(folder.resolve("plan.json"), plan.text());
+            Files.write(folder.resolve("timeline.txt"), report.timeline());
+            print("passed, with the overlaps " + report.overlaps() + "\nThe plan and the timeline are in " + folder);
+            return CommandLine.ExitCode.OK;
+        }
+    }
+
+    private int runCampaign(Worker.Build build) throws IOException, InterruptedException {
+        long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
+        print("running a campaign from seed " + first + " on " + workers + " workers");
+        Campaign campaign = new Campaign(
+                new Campaign.Settings(
+                        first,
+                        scenarios != null ? scenarios : Integer.MAX_VALUE,
+                        minutes != null ? Duration.ofMillis((long) (minutes * 60_000)) : Duration.ofDays(365),
+                        failuresMax),
+                this::print,
+                this::save);
+        List<Worker> pool =
+                Stream.generate(() -> new Worker(build)).limit(workers).toList();
+        try {
+            List<Failure> failures = campaign.run(pool);
+            print("scenarios in which both were in effect at once:\n"
+                    + campaign.coverage().table());
+            for (Failure failure : failures) {
+                explain(failure, shrinks != null ? shrinks : failure.equals(failures.getFirst()), pool.getFirst());
+            }
+            return failures.isEmpty() ? judge(campaign.coverage()) : VIOLATED;
+        } finally {
+            for (Worker worker : pool) {
+                worker.close();
+            }
+        }
+    }
+
+    private int judge(Coverage coverage) {
+        List<Pair> missing = coverage.missing();
+        if (missing.isEmpty()) {
+            print("passed, and covered all pairs");
+            return CommandLine.ExitCode.OK;
+        }
+        print("no invariant was violated, but " + missing.size() + " pairs never overlapped, such as "
+                + missing.subList(0, Math.min(5, missing.size())));
+        return PAIR_MISSED;
+    }
+
+    /** Saves a failure at once, because the campaign or the shrinking may be interrupted. */
+    private String save(Failure failure) {
+        try {
+            return failure.save(folderOf(failure.plan()), replayOptions());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private String replayOptions() {
+        return mutant == null ? "" : " --mutant " + mutant;
+    }
+
+    private void explain(Failure failure, boolean shrink, Worker worker) throws IOException {
+        Path folder = folderOf(failure.plan());
+        String explanation = save(failure);
+        if (shrink && failure.report().violated() != Invariant.SIMULATOR) {
+            print("shrinking the plan in " + folder);
+            explanation = failure.shrink(worker, this::print).save(folder.resolve("shrunk"), replayOptions());
+        }
+        print("\n" + explanation);
+    }
+
+    private Path folderOf(Plan plan) {
+        return out.resolve((mutant == null ? "" : mutant + "-") + plan.seed());
+    }
+}

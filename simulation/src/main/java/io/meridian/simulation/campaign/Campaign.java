@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.campaign;
+
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.plan.Pair;
+import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.plan.RandomPlans;
+import io.meridian.simulation.scenario.Report;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/** Runs the random plans of increasing seeds on several workers. */
+public final class Campaign {
+    /** One scenario in this many runs again in a new order, or on another worker, to detect nondeterminism. */
+    private static final int SCENARIOS_PER_REPEAT = 20;
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
+
+    private final Settings settings;
+    private final Consumer<String> progress;
+    private final Consumer<Failure> onFailure;
+    private final Coverage coverage = new Coverage();
+    private final List<Failure> failures = new ArrayList<>();
+    private final Queue<Job> repeats = new ArrayDeque<>();
+    private final long startedNanos = System.nanoTime();
+    private long reportedNanos = startedNanos;
+    private long lastOdd;
+    private long lastEven;
+    private int started;
+    private int finished;
+    private double simulatedSeconds;
+
+    /**
+     * A campaign ends at the first of its limits.
+     *
+     * @param failuresMax how many scenarios may fail before it ends
+     */
+    public record Settings(long firstSeed, int scenariosMax, Duration time, int failuresMax) {}
+
+    /** @param hash that of its first run, if it is a repetition */
+    private record Job(Plan plan, OptionalLong hash) {}
+
+    public Campaign(Settings settings, Consumer<String> progress, Consumer<Failure> onFailure) {
+        this.onFailure = onFailure;
+        this.settings = settings;
+        this.lastOdd = (settings.firstSeed() | 1) - 2;
+        this.lastEven = ((settings.firstSeed() + 1) & ~1L) - 2;
+        this.progress = progress;
+    }
+
+    /** Returns the failures, by seed. */
+    public List<Failure> run(List<Worker> workers) throws IOException, InterruptedException {
+        try (ExecutorService threads = Executors.newFixedThreadPool(workers.size())) {
+            List<Callable<Worker>> tasks = workers.stream()
+                    .<Callable<Worker>>map(worker -> () -> work(worker))
+                    .toList();
+            for (Future<Worker> done : threads.invokeAll(tasks)) {
+                var _ = done.get();
+            }
+        } catch (ExecutionException failed) {
+            throw new IOException("a worker cannot run: " + failed.getCause(), failed);
+        }
+        progress.accept(summary());
+        return failures.stream()
+                .sorted(Comparator.comparingLong(failure -> failure.plan().seed()))
+                .toList();
+    }
+
+    private Worker work(Worker worker) throws IOException {
+        for (Optional<Job> job = next(); job.isPresent(); job = next()) {
+            finish(job.get(), worker.run(job.get().plan(), false));
+        }
+        return worker;
+    }
+
+    private synchronized Optional<Job> next() {
+        if (failures.size() >= settings.failuresMax() || elapsed().compareTo(settings.time()) >= 0) {
+            return Optional.empty();
+        }
+        if (!repeats.isEmpty()) {
+            return Optional.of(repeats.remove());
+        }
+        return started == settings.scenariosMax()
+                ? Optional.empty()
+                : Optional.of(new Job(RandomPlans.of(nextSeed()), OptionalLong.empty()));
+    }
+
+    /** Alternates between the odd seeds, and the even ones whose pair has yet to overlap. */
+    private long nextSeed() {
+        if (started++ % 2 == 0) {
+            lastOdd += 2;
+            return lastOdd;
+        }
+        List<Pair> missing = coverage.missing();
+        do {
+            lastEven += 2;
+        } while (!missing.isEmpty()
+                && !missing.contains(RandomPlans.pairOf(lastEven).orElseThrow()));
+        return lastEven;
+    }
+
+    private synchronized void finish(Job job, Report report) {
+        if (job.hash().isPresent()) {
+            if (job.hash().getAsLong() != report.hash()) {
+                String evidence = "two runs of the plan have the hashes %x and %x"
+                        .formatted(job.hash().getAsLong(), report.hash());
+                fail(job.plan(), new Report(Invariant.SIMULATOR, evidence, 0, 0, 0, 0, List.of(), List.of()));
+            }
+            return;
+        }
+        finished++;
+        simulatedSeconds += report.simulatedSeconds();
+        coverage.add(report.overlaps());
+        if (!report.hasPassed()) {
+            fail(job.plan(), report);
+        } else if (finished % SCENARIOS_PER_REPEAT == 0) {
+            repeats.add(new Job(job.plan(), OptionalLong.of(report.hash())));
+        }
+        if (System.nanoTime() - reportedNanos > PROGRESS_INTERVAL.toNanos()) {
+            reportedNanos = System.nanoTime();
+            progress.accept(summary());
+        }
+    }
+
+    private void fail(Plan plan, Report report) {
+        Failure failure = new Failure(plan, report);
+        failures.add(failure);
+        onFailure.accept(failure);
+        progress.accept("seed %d violates %s: %s"
+                .formatted(
+                        plan.seed(),
+                        report.violated(),
+                        report.evidence().lines().findFirst().orElse("")));
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - startedNanos);
+    }
+
+    private synchronized String summary() {
+        return String.format(
+                Locale.ROOT,
+                "%d s: %d scenarios (%.1f a minute, %.0f simulated minutes), %d failed, %d of %d pairs",
+                elapsed().toSeconds(),
+                finished,
+                finished * 60_000.0 / Math.max(1, elapsed().toMillis()),
+                simulatedSeconds / 60,
+                failures.size(),
+                Pair.ALL.size() - coverage.missing().size(),
+                Pair.ALL.size());
+    }
+
+    public Coverage coverage() {
+        return coverage;
+    }
+}

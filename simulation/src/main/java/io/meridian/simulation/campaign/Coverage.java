@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.campaign;
+
+import io.meridian.simulation.plan.Action;
+import io.meridian.simulation.plan.Pair;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** How many scenarios had each pair in effect at the same time. */
+public final class Coverage {
+    private final Map<Pair, Integer> counts = new HashMap<>();
+
+    void add(List<Pair> overlaps) {
+        overlaps.forEach(pair -> counts.merge(pair, 1, Integer::sum));
+    }
+
+    public List<Pair> missing() {
+        return Pair.ALL.stream().filter(pair -> !counts.containsKey(pair)).toList();
+    }
+
+    /** A row for each action, and a numbered column for each operation. */
+    public String table() {
+        List<Action> columns = Action.operations();
+        StringBuilder text = new StringBuilder(" ".repeat(21));
+        columns.forEach(column -> text.append("%5d".formatted(columns.indexOf(column) + 1)));
+        for (Action row : Action.values()) {
+            text.append("\n%2s %-18s".formatted(row.isFault() ? "" : columns.indexOf(row) + 1, row));
+            columns.stream()
+                    .filter(column -> column.compareTo(row) < 0)
+                    .forEach(column -> text.append("%5d".formatted(counts.getOrDefault(Pair.of(column, row), 0))));
+        }
+        return text.append('\n').toString();
+    }
+}

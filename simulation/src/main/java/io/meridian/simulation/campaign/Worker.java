@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.campaign;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.disk.Disks;
+import io.meridian.simulation.patch.JdkPatch;
+import io.meridian.simulation.patch.RewritingLoader;
+import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.scenario.Report;
+import io.meridian.simulation.scenario.WorkerMain;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A JVM with the simulator's hooks, which runs one scenario at a time. It starts when needed. Not thread-safe. */
+public final class Worker implements AutoCloseable {
+    /** The JVM keeps the threads that were blocked on a monitor when their process was killed, so it is replaced. */
+    private static final int SCENARIOS_PER_JVM = 1_000;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Any other identity hash, processor count or allocator would make runs differ. */
+    private static final String FLAGS = """
+            -Xshare:off -Xms1g -Xmx3g -Xmn512m -Xss8m -XX:MaxDirectMemorySize=16g -XX:+UseSerialGC -XX:-UsePerfData
+            -XX:+ExitOnOutOfMemoryError -XX:+UseCompactObjectHeaders --finalization=disabled
+            -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=2 -XX:-OmitStackTraceInFastThrow -XX:MetaspaceSize=256m
+            -XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+            --add-exports=java.base/io.meridian.simulation.hooks=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED
+            --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djdk.trackAllThreads=false
+            -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Djava.net.preferIPv4Stack=true
+            -Dcom.google.protobuf.use_unsafe_pre22_gencode=true
+            -Djraft.byte_buf.size=1048576 -Djraft.max_collector_size_per_thread=4
+            -Dio.netty.transport.noNative=true -Dio.netty.noKeySetOptimization=true -Dio.netty.allocator.type=unpooled
+            -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false -Dio.netty.recycler.maxCapacityPerThread=0
+            -Dio.netty.processId=1 -Dio.netty.machineId=02:00:00:00:00:01 -Dio.grpc.netty.useCustomAllocator=false
+            """;
+
+    private final Build build;
+    private @Nullable Jvm jvm;
+
+    /**
+     * The code that a worker runs.
+     *
+     * @param classPath with a mutant's classes first
+     * @param isOptimized whether the C2 compiler runs, which doubles the speed after some dozen scenarios
+     */
+    public record Build(Path jdkPatch, List<Path> classPath, boolean isOptimized) {
+        /** The classes of this JVM. */
+        public static Build current(Path patches) throws IOException {
+            return new Build(
+                    JdkPatch.ensureIn(patches).toAbsolutePath(),
+                    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                            .map(entry -> Path.of(entry).toAbsolutePath())
+                            .toList(),
+                    false);
+        }
+
+        public Build optimized() {
+            return new Build(jdkPatch, classPath, true);
+        }
+
+        Build with(Path overlay) {
+            return new Build(
+                    jdkPatch,
+                    Stream.concat(Stream.of(overlay), classPath.stream()).toList(),
+                    isOptimized);
+        }
+
+        String classPathText() {
+            return classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        }
+    }
+
+    private static final class Jvm {
+        final Path folder;
+        final Process process;
+        final BufferedReader reports;
+        int scenarios;
+
+        Jvm(Build build) throws IOException {
+            Path memory = Path.of("/dev/shm");
+            boolean hasMemory = Files.isWritable(memory) && memory.toFile().getUsableSpace() > 2L << 30;
+            folder = hasMemory
+                    ? Files.createTempDirectory(memory, "meridian-simulation")
+                    : Files.createTempDirectory("meridian-simulation");
+            // Paths appear in messages, so all workers should see the same.
+            String seen = Files.exists(Path.of("/proc/self/cwd")) ? "/proc/self/cwd" : folder.toString();
+            List<String> command = new ArrayList<>();
+            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            command.addAll(List.of(FLAGS.strip().split("\\s+")));
+            if (!build.isOptimized()) {
+                command.add("-XX:TieredStopAtLevel=1");
+            }
+            Stream.ofNullable(System.getenv("MERIDIAN_JAVA_OPTS"))
+                    .flatMap(options -> Stream.of(options.split("\\s+")))
+                    .filter(option -> !option.isEmpty())
+                    .forEach(command::add);
+            command.addAll(List.of("--patch-module=java.base=" + build.jdkPatch(), "-Duser.dir=" + seen));
+            command.addAll(List.of("-Djava.io.tmpdir=" + seen, "-cp", build.classPathText()));
+            command.addAll(List.of(RewritingLoader.class.getName(), WorkerMain.class.getName()));
+            ProcessBuilder builder = new ProcessBuilder(command)
+                    .directory(folder.toFile())
+                    .redirectError(folder.resolve("errors.log").toFile());
+            if (System.getProperty("os.name").equals("Linux")) {
+                // JRaft handles SIGUSR2, which the JVM would otherwise use to suspend threads for a profile.
+                builder.environment().put("_JAVA_SR_SIGNUM", "60");
+                command.add(1, "-XX:+UseTransparentHugePages");
+            }
+            process = builder.start();
+            reports = process.inputReader(StandardCharsets.UTF_8);
+        }
+
+        void stop() throws IOException {
+            process.outputWriter(StandardCharsets.UTF_8).close();
+            process.destroy();
+            process.onExit().join();
+            Disks.delete(folder);
+        }
+    }
+
+    public Worker(Build build) {
+        this.build = build;
+    }
+
+    /** Runs a scenario. If the JVM dies, the report blames the simulator. */
+    public Report run(Plan plan, boolean keepsTimeline) throws IOException {
+        if (jvm != null && jvm.scenarios == SCENARIOS_PER_JVM) {
+            close();
+        }
+        Jvm running = jvm != null ? jvm : new Jvm(build);
+        jvm = running;
+        running.scenarios++;
+        Writer requests = running.process.outputWriter(StandardCharsets.UTF_8);
+        requests.write(JSON.writeValueAsString(new WorkerMain.Request(plan, keepsTimeline)) + "\n");
+        requests.flush();
+        StringBuilder other = new StringBuilder();
+        for (String line = running.reports.readLine(); line != null; line = running.reports.readLine()) {
+            if (line.startsWith("{")) {
+                return JSON.readValue(line, Report.class);
+            }
+            other.append(line).append('\n');
+        }
+        String evidence =
+                "the worker's JVM has exited:\n" + other + Files.readString(running.folder.resolve("errors.log"));
+        close();
+        return new Report(Invariant.SIMULATOR, evidence, 0, 0, 0, 0, List.of(), List.of());
+    }
+
+    @Override
+    public void close() throws IOException {
+        Jvm stopping = jvm;
+        jvm = null;
+        if (stopping != null) {
+            stopping.stop();
+        }
+    }
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.check;
+
+import io.meridian.simulation.plan.Action;
+import io.meridian.simulation.plan.Pair;
+import io.meridian.simulation.runtime.Scheduler;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** When each operation and fault was in effect. */
+public final class Activities {
+
+    private final Scheduler scheduler;
+    private final List<Activity> all = new ArrayList<>();
+
+    /** One attempt at an action. */
+    public final class Activity {
+        private final Action action;
+        private final long beganNanos = scheduler.nowNanos();
+        private long endedNanos = Long.MAX_VALUE;
+        private Effect effect = Effect.NONE;
+        private Predicate<String> isConfinedTo = _ -> false;
+
+        private Activity(Action action) {
+            this.action = action;
+        }
+
+        /** Declares that a fault makes no difference once one of these regions is lost. */
+        public void confineTo(String... regions) {
+            isConfinedTo = List.of(regions)::contains;
+        }
+
+        public void end(Effect result) {
+            effect = result;
+            endedNanos = scheduler.nowNanos();
+        }
+
+        private boolean overlaps(long fromNanos, long toNanos) {
+            return beganNanos <= toNanos && fromNanos <= endedNanos;
+        }
+    }
+
+    /** What an attempt has achieved. */
+    public enum Effect {
+        /** There was nothing to do, or no node answered. */
+        NONE,
+        REFUSED,
+        DONE
+    }
+
+    public Activities(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    public Activity begin(Action action) {
+        all.add(new Activity(action));
+        return all.getLast();
+    }
+
+    public boolean hasHappened(Action action) {
+        return all.stream().anyMatch(activity -> activity.action == action && mayHaveEffect(activity));
+    }
+
+    private static boolean mayHaveEffect(Activity activity) {
+        return activity.effect == Effect.DONE || activity.endedNanos == Long.MAX_VALUE;
+    }
+
+    /** Whether a fault has hindered the nodes outside a region, or their links, at any time since the given one. */
+    public boolean hasFaultsOutside(String region, long sinceNanos) {
+        return all.stream()
+                .filter(activity -> activity.action.hindersNodes())
+                .filter(activity -> mayHaveEffect(activity) && !activity.isConfinedTo.test(region))
+                .anyMatch(activity -> activity.overlaps(sinceNanos, Long.MAX_VALUE));
+    }
+
+    /**
+     * The pairs that were in effect at the same time. Of two operations that exclude each other, it suffices that one
+     * was refused during the other.
+     */
+    public List<Pair> overlaps() {
+        Set<Pair> found = new HashSet<>();
+        for (Activity one : all) {
+            for (Activity other : all) {
+                boolean wasExcluded =
+                        other.effect == Effect.REFUSED && one.action.isExclusive() && other.action.isExclusive();
+                if (one.effect == Effect.DONE
+                        && (other.effect == Effect.DONE || wasExcluded)
+                        && one.overlaps(other.beganNanos, other.endedNanos)) {
+                    found.add(Pair.of(one.action, other.action));
+                }
+            }
+        }
+        return Pair.ALL.stream().filter(found::contains).toList();
+    }
+}

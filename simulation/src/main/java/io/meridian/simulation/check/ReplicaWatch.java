@@ -1,0 +1,317 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.check;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.KeyOwnership.Stage;
+import io.meridian.engine.placement.Layout;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.cluster.Signals;
+import io.meridian.simulation.cluster.Timeline;
+import io.meridian.simulation.hooks.Hooks;
+import io.meridian.simulation.patch.Probe;
+import io.meridian.simulation.plan.Trigger;
+import io.meridian.simulation.runtime.Scheduler;
+import io.meridian.store.raft.Applier;
+import io.meridian.store.state.AppliedState;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/** Checks each entry that a replica applies, and fires the triggers. It runs on the replica's own thread. */
+public final class ReplicaWatch implements Hooks.Observer {
+    /** One key of each part that can move. */
+    private static final List<Bytes> KEYS = List.of(Bytes.of("key"), Bytes.of(Database.PREFIX));
+
+    /** The default pause, two seconds, and a few round trips. */
+    private static final Duration SWITCH_MAX = Duration.ofMillis(4_200);
+
+    private static final VarHandle STATE = field(AppliedState.class, "state", GroupState.class);
+    private static final VarHandle GROUP = field(AppliedState.class, "group", String.class);
+    private static final VarHandle APPLIER_GROUP = field(Applier.class, "group", String.class);
+
+    private final Cluster cluster;
+    private final Scheduler scheduler;
+    private final Timeline timeline;
+    private final History history;
+    private final Signals signals;
+
+    private final Map<Position, Applied> entries = new HashMap<>();
+    // By node and group.
+    private final Map<String, LastApplied> lastApplied = new HashMap<>();
+    private final Map<Lineage, Newest> newest = new LinkedHashMap<>();
+    private final Map<Generation, Layout> placements = new HashMap<>();
+    private final Set<Integer> deletedDatabases = new HashSet<>();
+    private final Map<String, String> leaders = new HashMap<>();
+
+    // The latest layout generation that any replica in a region has had.
+    private final Map<Copy, Long> generations = new HashMap<>();
+
+    // By database: when its source stopped serving, if its target has yet to begin.
+    private final Map<Integer, Long> unservedSinceNanos = new HashMap<>();
+    private boolean allowsLongSwitches;
+    private long repairsStalledUntilNanos;
+
+    private record Generation(int clusterRestores, int database, long number) {}
+
+    private record Copy(String region, String group, int database) {}
+
+    private record Lineage(int clusterRestores, String group, long incarnation) {}
+
+    private record Position(Lineage lineage, long epoch, long index) {}
+
+    /** @param previousIndex of the entry that the replica applied before it; 0 if it began with a snapshot */
+    private record Applied(String node, long checksum, long previousIndex) {}
+
+    private record LastApplied(WeakReference<GroupState> state, long index) {}
+
+    /** The state of the group's most advanced replica. */
+    private record Newest(long epoch, long index, Map<Integer, KeyOwnership> ownerships, Object metadata) {}
+
+    public ReplicaWatch(Cluster cluster, History history, Signals signals) {
+        this.cluster = cluster;
+        this.scheduler = cluster.scheduler();
+        this.timeline = cluster.timeline();
+        this.history = history;
+        this.signals = signals;
+    }
+
+    private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+        try {
+            return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
+        } catch (ReflectiveOperationException renamed) {
+            throw new LinkageError("the simulator needs the field " + owner.getName() + "." + name, renamed);
+        }
+    }
+
+    /** The node that was last elected in a group. */
+    public Optional<String> leaderOf(String group) {
+        return Optional.ofNullable(leaders.get(group));
+    }
+
+    /** Call it before a fault that may hinder a mover or its groups. */
+    public void allowLongSwitches() {
+        allowsLongSwitches = true;
+    }
+
+    /** Stops each thread that is about to fetch a part of a segment, until this time has passed. */
+    public void stallRepairs(Duration time) {
+        repairsStalledUntilNanos = Math.max(repairsStalledUntilNanos, scheduler.nowNanos() + time.toNanos());
+    }
+
+    @Override
+    public void returned(String probe, Object target, Object[] arguments) {
+        String node = scheduler.currentProcess().name();
+        try {
+            switch (Probe.valueOf(probe)) {
+                case ENTRY_APPLIED -> applied(node, (AppliedState) target, (Long) arguments[0], (Bytes) arguments[1]);
+                case STATE_REPLACED -> noteCopies(node, ((AppliedState) target).ownerships());
+                case REPAIRING -> scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
+                case ELECTED -> {
+                    leaders.put((String) APPLIER_GROUP.get((Applier) target), node);
+                    signals.fire(Trigger.ELECTED, node);
+                }
+                case LOG_FROZEN -> {
+                    // The fault LAGGING_LOG freezes logs too.
+                    if (history.hasFailover()) {
+                        signals.fire(Trigger.LOG_FROZEN, node);
+                    }
+                }
+                case SNAPSHOT_BEGUN -> signals.fire(Trigger.SNAPSHOT_BEGUN, node);
+                case SNAPSHOT_REQUESTED -> signals.fire(Trigger.SNAPSHOT_REQUESTED, node);
+            }
+        } catch (RuntimeException failed) {
+            // The node must not see it.
+            scheduler.fail(failed);
+        }
+    }
+
+    private void applied(String node, AppliedState replica, long index, Bytes entry) {
+        String group = (String) GROUP.get(replica);
+        GroupState state = (GroupState) STATE.getVolatile(replica);
+        Lineage lineage = new Lineage(history.clusterRestores(), group, state.incarnation());
+        LastApplied last = lastApplied.put(node + " " + group, new LastApplied(new WeakReference<>(state), index));
+        CRC32C checksum = new CRC32C();
+        checksum.update(entry.array(), entry.offset(), entry.length());
+        if (state.isInitialized()) {
+            compare(
+                    new Position(lineage, state.epoch(), index),
+                    new Applied(
+                            node,
+                            checksum.getValue(),
+                            last != null && last.state().refersTo(state) ? last.index() : 0));
+        }
+
+        noteCopies(node, state.ownerships());
+        Newest before = newest.getOrDefault(lineage, new Newest(0, 0, Map.of(), state.metadata()));
+        if (state.epoch() > before.epoch() || (state.epoch() == before.epoch() && index > before.index())) {
+            Newest now = new Newest(state.epoch(), index, state.ownerships(), state.metadata());
+            newest.put(lineage, now);
+            advanced(node, group, before, now);
+        }
+    }
+
+    private void noteCopies(String node, Map<Integer, KeyOwnership> ownerships) {
+        ownerships.forEach((database, ownership) -> {
+            generations.merge(
+                    new Copy(cluster.machine(node).region(), ownership.group(), database),
+                    ownership.layout().generation(),
+                    Math::max);
+            if (!history.hasFailover()) {
+                requireOnePlacement(database, ownership.layout());
+            }
+        });
+    }
+
+    private void requireOnePlacement(int database, Layout layout) {
+        Layout first = placements.putIfAbsent(
+                new Generation(history.clusterRestores(), database, layout.generation()), layout);
+        // A database's first group may differ in a restored cluster.
+        if (first != null && layout.generation() > 0 && !first.hasSamePlacement(layout)) {
+            throw Invariant.ONE_PLACEMENT.violated(
+                    "database " + database + " has " + describe(first) + ", and " + describe(layout));
+        }
+    }
+
+    private void compare(Position position, Applied applied) {
+        Applied first = entries.putIfAbsent(position, applied);
+        if (first != null
+                && (first.checksum() != applied.checksum()
+                        || (first.previousIndex() != applied.previousIndex()
+                                && Math.min(first.previousIndex(), applied.previousIndex()) > 0))) {
+            throw Invariant.SAME_ENTRIES.violated("at " + position + ": " + first + ", but " + applied);
+        }
+    }
+
+    private void advanced(String node, String group, Newest before, Newest now) {
+        if (now.epoch() > before.epoch()) {
+            timeline.add("group " + group + " begins epoch " + now.epoch() + " at index " + now.index());
+            signals.fire(Trigger.EPOCH_BEGUN, node);
+        }
+        if (!now.metadata().equals(before.metadata())) {
+            signals.fire(Trigger.TOPOLOGY_CHANGED, node);
+        }
+        before.ownerships().keySet().stream()
+                .filter(database -> !now.ownerships().containsKey(database))
+                .forEach(deletedDatabases::add);
+        now.ownerships().forEach((database, ownership) -> {
+            KeyOwnership earlier = before.ownerships().getOrDefault(database, ownership);
+            if (earlier.stage() != ownership.stage() || !earlier.next().equals(ownership.next())) {
+                timeline.add("group %s at index %d: database %d is %s, with %s"
+                        .formatted(group, now.index(), database, ownership.stage(), describe(ownership.next())));
+                triggerOf(earlier, ownership).ifPresent(trigger -> signals.fire(trigger, node));
+                if (history.isUnbroken() && !deletedDatabases.contains(database)) {
+                    checkMove(database, earlier, ownership);
+                }
+            }
+        });
+    }
+
+    private static String describe(Layout layout) {
+        return "layout " + layout.generation() + " in " + layout.main()
+                + layout.prefixes().stream()
+                        .map(prefix -> " and '" + prefix.start() + "' in " + prefix.group())
+                        .collect(Collectors.joining());
+    }
+
+    private static Optional<Trigger> triggerOf(KeyOwnership earlier, KeyOwnership now) {
+        return switch (now.stage()) {
+            case ARRIVING -> Optional.of(Trigger.KEYS_ARRIVING);
+            case LEFT -> Optional.of(Trigger.SOURCE_LEFT);
+            case SETTLED -> Optional.of(Trigger.TARGET_SERVING).filter(_ -> earlier.stage() == Stage.ARRIVING);
+            case SWEEPING -> Optional.of(Trigger.SWEEPING).filter(_ -> earlier.stage() == Stage.LEFT);
+        };
+    }
+
+    /** After a failover or a restore, the groups may disagree for a while. Then only the end is checked. */
+    private void checkMove(int database, KeyOwnership earlier, KeyOwnership now) {
+        List<KeyOwnership> all = ownershipsOf(database, _ -> true);
+        requireOneOwner(database, all);
+        requireShortSwitch(database, now, all);
+        for (Bytes key : KEYS) {
+            if (holds(earlier, key) && !holds(now, key) && earlier.stage() == Stage.LEFT) {
+                requireInAllRegions(
+                        database,
+                        now,
+                        earlier.next().groupOf(key),
+                        earlier.next().generation());
+            }
+            if (holds(earlier, key) && all.stream().noneMatch(ownership -> holds(ownership, key))) {
+                throw Invariant.LAST_COPY.violated("group %s deletes the keys like '%s' of database %d: %s"
+                        .formatted(now.group(), key, database, all));
+            }
+        }
+    }
+
+    private void requireShortSwitch(int database, KeyOwnership changed, List<KeyOwnership> all) {
+        if (KEYS.stream().allMatch(key -> all.stream().anyMatch(ownership -> ownership.serves(key)))) {
+            Long since = unservedSinceNanos.remove(database);
+            Duration took = Duration.ofNanos(since == null ? 0 : scheduler.nowNanos() - since);
+            if (!allowsLongSwitches && took.compareTo(SWITCH_MAX) > 0) {
+                throw Invariant.SHORT_SWITCH.violated(
+                        "no group served database " + database + " for " + took.toMillis() + " ms");
+            }
+        } else if (changed.stage() == Stage.LEFT) {
+            unservedSinceNanos.putIfAbsent(database, scheduler.nowNanos());
+        }
+    }
+
+    /** A failover to a region that has deleted the old copy must find the new one there. */
+    private void requireInAllRegions(int database, KeyOwnership source, String target, long generation) {
+        for (String region : cluster.regionsOf(target)) {
+            if (cluster.regionsOf(source.group()).contains(region)
+                    && generations.getOrDefault(new Copy(region, target, database), 0L) < generation) {
+                throw Invariant.LAST_COPY.violated(
+                        "group %s deletes keys of database %d, but region %s lacks their copy in %s"
+                                .formatted(source.group(), database, region, target));
+            }
+        }
+    }
+
+    private static boolean holds(KeyOwnership ownership, Bytes key) {
+        return ownership.layout().groupOf(key).equals(ownership.group());
+    }
+
+    private List<KeyOwnership> ownershipsOf(int database, Predicate<String> isGroup) {
+        return newest.entrySet().stream()
+                .filter(group -> group.getKey().clusterRestores() == history.clusterRestores()
+                        && isGroup.test(group.getKey().group()))
+                .flatMap(
+                        group -> Stream.ofNullable(group.getValue().ownerships().get(database)))
+                .toList();
+    }
+
+    private static void requireOneOwner(int database, List<KeyOwnership> all) {
+        for (Bytes key : KEYS) {
+            List<KeyOwnership> owners =
+                    all.stream().filter(ownership -> ownership.serves(key)).toList();
+            if (owners.size() > 1) {
+                throw Invariant.ONE_OWNER.violated(
+                        "the keys like '%s' of database %d are served by %s".formatted(key, database, owners));
+            }
+        }
+    }
+
+    /** Checks a cluster that has recovered, and has these groups. */
+    public void requireOneOwner(Set<String> groups) {
+        newest.values().stream()
+                .flatMap(group -> group.ownerships().keySet().stream())
+                .distinct()
+                .forEach(database -> requireOneOwner(database, ownershipsOf(database, groups::contains)));
+    }
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.check;
+
+import io.meridian.chaos.check.ExactlyOnce;
+import io.meridian.chaos.check.Limits;
+import io.meridian.chaos.check.Linearizability;
+import io.meridian.chaos.check.SessionGuarantees;
+import io.meridian.chaos.check.Verdict;
+import io.meridian.chaos.history.Operation;
+import io.meridian.chaos.history.Outcome;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.plan.Clients;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares what one database holds with what its clients were told. */
+public final class WriteCheck {
+    private static final int EXAMPLES = 5;
+    private static final Limits SEARCH = new Limits(Duration.ofHours(1), 50_000);
+
+    private final History history;
+    private final Database database;
+    private final List<Write> writes;
+    private final List<Restore> restores;
+    private final Map<String, Long> counts;
+
+    /** @param found the values in its lists and its topic, and the messages that the receiver has got */
+    public WriteCheck(History history, Database database, List<String> found) {
+        this.history = history;
+        this.database = database;
+        this.writes = history.writesTo(database);
+        this.restores = history.restoresOf(database);
+        this.counts = found.stream().collect(Collectors.groupingBy(value -> value, Collectors.counting()));
+    }
+
+    private long countOf(Write write) {
+        return counts.getOrDefault(write.value(), 0L);
+    }
+
+    /** The acknowledged writes that are missing, although no restore has undone them. */
+    private Stream<Write> missing() {
+        return writes.stream()
+                .filter(write -> write.isAcknowledged() && countOf(write) == 0)
+                .filter(write -> restores.stream().noneMatch(restore -> restore.mayUndo(write)));
+    }
+
+    /** Checks the state before the lost writes are replayed. */
+    public void requireConfirmedWrites() {
+        if (history.hasFailover() && !history.mayLoseConfirmed()) {
+            requireNone(
+                    Invariant.CONFIRMED_WRITES,
+                    "were confirmed, and are missing",
+                    missing().filter(history::isConfirmed));
+        }
+    }
+
+    /** The acknowledged writes that are missing without a reason. */
+    public List<Write> lost(LostWrites kept) {
+        boolean mayBeInFiles = history.hasFailover() && (!kept.areReplayed() || !restores.isEmpty());
+        return missing()
+                .filter(write -> !mayBeInFiles || !kept.has(write.value()))
+                .toList();
+    }
+
+    /** Checks the final state. */
+    public void requireAll(LostWrites kept) {
+        Invariant durability = restores.isEmpty() ? Invariant.ACKNOWLEDGED_WRITES : Invariant.RESTORES;
+        List<Write> lost = lost(kept);
+        long inFiles = lost.stream().filter(write -> kept.has(write.value())).count();
+        requireNone(
+                durability,
+                "were acknowledged, and are missing (" + inFiles + " are in lost-writes files)",
+                lost.stream());
+        requireNone(
+                Invariant.ACKNOWLEDGED_WRITES,
+                "were refused, and applied",
+                writes.stream().filter(write -> write.outcome() == Outcome.FAIL && countOf(write) > 0));
+        List<Write> stored = writes.stream()
+                .filter(write -> write.kind() != Clients.QUEUE && countOf(write) > 0)
+                .toList();
+        requireNone(
+                Invariant.ACKNOWLEDGED_WRITES,
+                "were applied twice",
+                stored.stream().filter(write -> countOf(write) > 1));
+        Set<String> partial = history.transactions().stream()
+                .filter(values -> !values.stream().allMatch(counts::containsKey))
+                .flatMap(List::stream)
+                .collect(Collectors.toSet());
+        requireNone(
+                Invariant.ACKNOWLEDGED_WRITES,
+                "are there without the rest of their transaction",
+                stored.stream().filter(write -> partial.contains(write.value())));
+        if (restores.size() == 1) {
+            requireOnePointInTime(restores.getFirst(), stored);
+        }
+    }
+
+    private void requireOnePointInTime(Restore restore, List<Write> stored) {
+        requireNone(
+                Invariant.RESTORES,
+                "came after the restored point, and are present",
+                stored.stream().filter(restore::mustUndo));
+        if (history.hasFailover()) {
+            // Its lost writes leave gaps.
+            return;
+        }
+        Map<String, Long> lastRestoredCall = stored.stream()
+                .filter(write -> write.isAcknowledged() && restore.precedes(write))
+                .collect(Collectors.toMap(Write::key, Write::callNanos, Math::max));
+        requireNone(
+                Invariant.RESTORES,
+                "are missing, although later ones were restored",
+                writes.stream()
+                        .filter(write -> write.isAcknowledged() && countOf(write) == 0)
+                        .filter(write -> write.returnNanos() < lastRestoredCall.getOrDefault(write.key(), 0L)));
+    }
+
+    /** Checks the order of all reads and writes of its keys, unless its history has been cut. */
+    public void requireConsistency(List<Operation> finalReads) {
+        if (history.hasFailover() || !restores.isEmpty()) {
+            return;
+        }
+        List<Operation> operations = history.recorder().operations().stream()
+                .filter(operation -> operation.key().startsWith(database.label() + "/"))
+                .toList();
+        Verdict verdict = Verdict.all(
+                "consistent",
+                List.of(
+                        ExactlyOnce.check(operations, finalReads),
+                        SessionGuarantees.check(operations),
+                        Linearizability.check(operations, SEARCH)));
+        if (verdict instanceof Verdict.Broken(String explanation)) {
+            throw Invariant.CONSISTENCY.violated(explanation);
+        }
+    }
+
+    private static void requireNone(Invariant invariant, String what, Stream<Write> offending) {
+        List<Write> all = offending.toList();
+        if (!all.isEmpty()) {
+            throw invariant.violated(all.stream()
+                    .limit(EXAMPLES)
+                    .map(Write::toString)
+                    .collect(Collectors.joining("\n  ", all.size() + " writes " + what + ":\n  ", "")));
+        }
+    }
+}

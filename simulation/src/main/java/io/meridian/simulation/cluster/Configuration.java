@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.cluster;
+
+import io.meridian.server.config.ConfigException;
+import io.meridian.server.config.ConfigLoader;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.simulation.plan.Shape;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Writes the nodes' configuration file. */
+public final class Configuration {
+    public static final String DATABASE = "shop";
+    public static final String DATABASE_TOKEN = "shop-token";
+    public static final String API_KEY = "simulation-api-key";
+
+    private final Shape shape;
+    private final Path backups;
+
+    Configuration(Shape shape, Path backups) {
+        this.shape = shape;
+        this.backups = backups;
+    }
+
+    /** @param listed the nodes under {@code regions} */
+    NodeConfig of(String cluster, boolean isNew, Machine machine, Collection<Machine> listed) {
+        StringBuilder yaml = new StringBuilder("""
+            cluster: %s
+            node: %s
+            data: %s
+            initial-cluster-state: %s
+            listen:
+              resp: 0.0.0.0:%d
+              rest: 0.0.0.0:%d
+              console: 0.0.0.0:%d
+              admin: 0.0.0.0:%d
+            threads: {event-loops: 1, transport: nio}
+            raft: {snapshot-interval: %ds, retained-log-bytes: %s}
+            backup: {folder: %s, archive-interval: 1s}
+            placement: {empty-group-timeout: 5s}
+            queue: {destinations: {allow: 10.0.0.0/8}}
+            management:
+              token-key: simulation-0123456789-0123456789-0123456789
+              accounts: {owner: {key: %s}}
+              per-owner: {dedicated: 2}
+            databases:
+              %s: {id: 0, home: %s, users: {default: {token: %s}}}
+            regions:
+            """.formatted(
+                        cluster,
+                        machine.name(),
+                        machine.disk().folder(),
+                        isNew ? "new" : "existing",
+                        Machine.RESP_PORT,
+                        Machine.REST_PORT,
+                        Machine.CONSOLE_PORT,
+                        Machine.ADMIN_PORT,
+                        shape.snapshotSeconds(),
+                        shape.retainsLog() ? "1GiB" : "0",
+                        backups,
+                        API_KEY,
+                        DATABASE,
+                        shape.regions().getFirst(),
+                        DATABASE_TOKEN));
+        for (String region : listed.stream().map(Machine::region).distinct().toList()) {
+            boolean hasGroups =
+                    shape.groups() > 1 && region.equals(shape.regions().getFirst());
+            yaml.append(listed.stream()
+                    .filter(node -> node.region().equals(region))
+                    .map(node -> node.name() + ": \"" + node.peerAddress() + "\"")
+                    .collect(Collectors.joining(
+                            ", ",
+                            "  " + region + ": {" + (hasGroups ? "groups: " + shape.groups() + ", " : "") + "nodes: {",
+                            "}}\n")));
+        }
+        try {
+            return ConfigLoader.parse(machine.name(), yaml.toString(), backups, Map.of())
+                    .config();
+        } catch (ConfigException invalid) {
+            throw new IllegalStateException("the simulator's configuration is invalid:\n" + yaml, invalid);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.cluster;
+
+import java.util.List;
+
+/** A database as its owner and its clients know it. */
+public final class Database {
+    /** The prefix that steps place in other groups. */
+    public static final String PREFIX = "eu:";
+
+    /** The lists that clients append to. */
+    public static final List<String> KEYS = List.of("orders", "carts", PREFIX + "orders");
+
+    /** The list of the requests that are retried with an idempotency key. */
+    public static final String RETRIED = "requests";
+
+    public static final String TOPIC = "events";
+
+    private final String label;
+    private String name;
+    private String uuid = "";
+    private String token = "";
+    private long idleUntilNanos;
+
+    private Database(String label) {
+        this.label = label;
+        this.name = label;
+    }
+
+    /** The databases that a {@link Step} can name. Only the first exists initially. */
+    public static List<Database> all() {
+        Database configured = new Database(Configuration.DATABASE);
+        configured.token = Configuration.DATABASE_TOKEN;
+        return List.of(configured, new Database("blog"), new Database("chat"));
+    }
+
+    public String label() {
+        return label;
+    }
+
+    /** The name for {@code admin} commands. */
+    public String name() {
+        return name;
+    }
+
+    public String uuid() {
+        return uuid;
+    }
+
+    public String token() {
+        return token;
+    }
+
+    public boolean isManaged() {
+        return !label.equals(Configuration.DATABASE);
+    }
+
+    /** Whether it existed when its owner last looked. */
+    public boolean exists() {
+        return !token.isEmpty();
+    }
+
+    public void found(String fixedName, String id, String currentToken) {
+        name = fixedName;
+        uuid = id;
+        token = currentToken;
+    }
+
+    public void gone() {
+        token = "";
+    }
+
+    /** Makes its clients leave it alone until this time. */
+    public void idleUntil(long nanos) {
+        idleUntilNanos = nanos;
+    }
+
+    public boolean isIdle(long nowNanos) {
+        return nowNanos < idleUntilNanos;
+    }
+
+    @Override
+    public String toString() {
+        return label;
+    }
+}

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.cluster;
+
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.node.Node;
+import io.meridian.server.node.StartException;
+import io.meridian.simulation.disk.Disk;
+import io.meridian.simulation.network.Host;
+import io.meridian.simulation.runtime.Scheduler;
+import io.meridian.simulation.runtime.SimulatedProcess;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A host with a disk. Like a service manager, it keeps its node running unless something holds it down. */
+public final class Machine {
+    public static final int RESP_PORT = 6379;
+    public static final int REST_PORT = 8080;
+    public static final int CONSOLE_PORT = 8000;
+    public static final int ADMIN_PORT = 9400;
+    static final int PEER_PORT = 7400;
+
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
+    private static final long RESTART_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Scheduler scheduler;
+    private final Timeline timeline;
+    private final Host host;
+    private final Disk disk;
+    private final Function<Machine, NodeConfig> configuration;
+
+    private @Nullable SimulatedProcess process;
+    private @Nullable Node node;
+    private boolean isEnabled;
+    private int holds;
+    private int failedSyncsAtStart;
+    private Duration clockAhead = Duration.ZERO;
+
+    Machine(Scheduler scheduler, Timeline timeline, Host host, Disk disk, Function<Machine, NodeConfig> configuration) {
+        this.scheduler = scheduler;
+        this.timeline = timeline;
+        this.host = host;
+        this.disk = disk;
+        this.configuration = configuration;
+    }
+
+    public String name() {
+        return host.name();
+    }
+
+    public String region() {
+        return host.region();
+    }
+
+    public Host host() {
+        return host;
+    }
+
+    public Disk disk() {
+        return disk;
+    }
+
+    public InetSocketAddress address(int port) {
+        return new InetSocketAddress(host.address(), port);
+    }
+
+    public String peerAddress() {
+        return host.address().getHostAddress() + ":" + PEER_PORT;
+    }
+
+    /** Empty while it is down or starting. */
+    public Optional<Node> node() {
+        return Optional.ofNullable(node);
+    }
+
+    public Optional<SimulatedProcess> process() {
+        return Optional.ofNullable(process);
+    }
+
+    public boolean isServing() {
+        return node != null && node.isServing();
+    }
+
+    /** Whether the operator wants its node to run. */
+    public boolean isEnabled() {
+        return isEnabled;
+    }
+
+    public boolean isHeld() {
+        return holds > 0;
+    }
+
+    /** Whether a sync has failed since its node started, which may have stopped parts of that. */
+    public boolean hasDiskErrors() {
+        return disk.failedSyncs() > failedSyncsAtStart;
+    }
+
+    public void enable() {
+        isEnabled = true;
+        startIfDue();
+    }
+
+    public void disable() {
+        isEnabled = false;
+        kill();
+    }
+
+    /** Kills whatever runs here. Nothing starts until each call has been followed by {@link #release}. */
+    public void hold() {
+        holds++;
+        kill();
+    }
+
+    /** The same, after an orderly shutdown. */
+    public void shutDownAndHold() {
+        SimulatedProcess stopping = process;
+        Node running = node;
+        holds++;
+        if (stopping != null && running != null) {
+            AtomicBoolean isClosed = new AtomicBoolean();
+            scheduler.spawn(stopping, "stop", () -> {
+                running.close();
+                isClosed.set(true);
+            });
+            var _ = scheduler.await(() -> isClosed.get() || stopping.isKilled(), SHUTDOWN_TIMEOUT);
+        }
+        kill();
+    }
+
+    public void release() {
+        holds--;
+        startIfDue();
+    }
+
+    /** Kills the node, changes its machine, and starts it again. */
+    public void restartAfter(Runnable change) {
+        hold();
+        change.run();
+        release();
+    }
+
+    public void setClockAhead(Duration offset) {
+        clockAhead = offset;
+        process().ifPresent(running -> running.setClockAhead(offset));
+    }
+
+    private void kill() {
+        process().ifPresent(scheduler::kill);
+        process = null;
+        node = null;
+    }
+
+    private SimulatedProcess newProcess() {
+        SimulatedProcess created = scheduler.newProcess(name());
+        created.setClockAhead(clockAhead);
+        failedSyncsAtStart = disk.failedSyncs();
+        process = created;
+        return created;
+    }
+
+    private void startIfDue() {
+        if (isEnabled && holds == 0 && process == null) {
+            scheduler.spawn(newProcess(), "main", this::runNode);
+        }
+    }
+
+    private void runNode() {
+        timeline.add("starting");
+        try {
+            Node started = Node.start(configuration.apply(this));
+            // The simulator rewrites the configuration files without a restart.
+            started.skipBootstrapCheck();
+            node = started;
+        } catch (StartException | RuntimeException failed) {
+            if (!hasDiskErrors()) {
+                throw Invariant.NO_CRASH.violated(
+                        name() + " does not start: " + ViolationException.stackTraceOf(failed));
+            }
+            timeline.add("exits: " + failed.getMessage());
+            SimulatedProcess exited = scheduler.currentProcess();
+            var _ = scheduler.after(RESTART_PAUSE_NANOS, () -> {
+                if (!exited.isKilled()) {
+                    kill();
+                    startIfDue();
+                }
+            });
+        }
+    }
+
+    /** Runs a command while the node is disabled. The result is empty if a fault has killed the command. */
+    public <T> Optional<T> run(Function<NodeConfig, T> command) {
+        while (isHeld()) {
+            scheduler.sleep(100);
+        }
+        SimulatedProcess running = newProcess();
+        AtomicReference<Optional<T>> result = new AtomicReference<>(Optional.empty());
+        scheduler.spawn(running, "main", () -> result.set(Optional.of(command.apply(configuration.apply(this)))));
+        if (!scheduler.await(() -> result.get().isPresent() || running.isKilled(), Duration.ofMinutes(10))) {
+            throw Invariant.LIVENESS.violated("a command on " + name() + " does not end");
+        }
+        kill();
+        return result.get();
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.disk;
+
+import io.meridian.simulation.runtime.Scheduler;
+import java.io.IOException;
+import java.io.SyncFailedException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One machine's disk, which is a real folder.
+ *
+ * <p>A power loss undoes bytes that were not synced. Creations, renames, deletions and truncations are durable at once,
+ * so a missing sync of a directory goes unnoticed.
+ */
+public final class Disk {
+    private static final long SYNC_NANOS_MIN = 100_000;
+    private static final long SYNC_NANOS_MAX = 2_000_000;
+
+    private final Scheduler scheduler;
+    private final Path folder;
+    private final boolean mayLosePower;
+    // By file key, in the order of opening, because the keys differ from run to run.
+    private final Map<Object, UnsyncedWrites> files = new LinkedHashMap<>();
+    private long slowSyncNanos;
+    private boolean failsSyncs;
+    private int failedSyncs;
+
+    Disk(Scheduler scheduler, Path folder, boolean mayLosePower) {
+        this.scheduler = scheduler;
+        this.folder = folder;
+        this.mayLosePower = mayLosePower;
+    }
+
+    public Path folder() {
+        return folder;
+    }
+
+    /** Adds this time to each sync. */
+    public void slowDownSyncs(Duration time) {
+        slowSyncNanos = time.toNanos();
+    }
+
+    public void failSyncs(boolean whether) {
+        failsSyncs = whether;
+    }
+
+    /** How many syncs have failed so far. */
+    public int failedSyncs() {
+        return failedSyncs;
+    }
+
+    /** Undoes some unsynced writes. The machine's process must have been killed. */
+    public void losePower() {
+        try {
+            for (UnsyncedWrites file : files.values()) {
+                file.lose(scheduler.random());
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Flips a byte in each file whose path within the disk matches, and returns those paths. */
+    public List<Path> damage(Pattern paths) {
+        try (Stream<Path> all = Files.walk(folder)) {
+            List<Path> matching = all.map(folder::relativize)
+                    .filter(path -> paths.matcher(path.toString()).matches())
+                    .toList();
+            for (Path path : matching) {
+                byte[] bytes = Files.readAllBytes(folder.resolve(path));
+                bytes[scheduler.random().nextInt(bytes.length)] ^= 1;
+                Files.write(folder.resolve(path), bytes);
+            }
+            return matching;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Leaves the machine an empty folder. Its process must have been killed. */
+    public void unmount() {
+        try {
+            Files.move(Files.createDirectories(folder), unmounted());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    public boolean isUnmounted() {
+        return Files.exists(unmounted());
+    }
+
+    /** Undoes {@link #unmount}, unless the disk has been wiped since. */
+    public void mount() {
+        try {
+            if (isUnmounted()) {
+                Disks.delete(folder);
+                Files.move(unmounted(), folder);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private Path unmounted() {
+        return folder.resolveSibling(folder.getFileName() + ".unmounted");
+    }
+
+    /** Deletes all files. The machine's process must have been killed. */
+    public void wipe() {
+        try {
+            for (UnsyncedWrites file : files.values()) {
+                file.close();
+            }
+            files.clear();
+            Disks.delete(unmounted());
+            Disks.delete(folder);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** The undo log of a file that has just been opened; null if a power loss cannot affect it. */
+    @Nullable
+    UnsyncedWrites track(Path file, BasicFileAttributes attributes, boolean isWritable) throws IOException {
+        UnsyncedWrites known = files.get(attributes.fileKey());
+        if (known == null && isWritable && mayLosePower) {
+            known = new UnsyncedWrites(file);
+            files.put(attributes.fileKey(), known);
+        }
+        if (known != null && attributes.size() == 0) {
+            // Opening it may have truncated it.
+            known.syncUpTo(known.count());
+        }
+        return known;
+    }
+
+    void sync(@Nullable UnsyncedWrites file) throws IOException {
+        long count = file == null ? 0 : file.count();
+        scheduler.delay(scheduler.random().nextLong(SYNC_NANOS_MIN, SYNC_NANOS_MAX) + slowSyncNanos);
+        if (failsSyncs) {
+            failedSyncs++;
+            throw new SyncFailedException("Input/output error");
+        }
+        if (file != null) {
+            file.syncUpTo(count);
+        }
+    }
+}

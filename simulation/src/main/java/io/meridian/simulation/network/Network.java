@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.network;
+
+import io.meridian.simulation.runtime.Scheduler;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The hosts, their listening ports, and the state of the links between them. */
+public final class Network {
+    private static final long LOCAL_NANOS = 150_000;
+    private static final long RETRANSMIT_NANOS_MAX = 200_000_000;
+
+    final Scheduler scheduler;
+    private final long regionNanos;
+    private final Map<String, Host> hosts = new LinkedHashMap<>();
+    private final Map<InetSocketAddress, Listener> listeners = new HashMap<>();
+    private final List<LinkFault> faults = new ArrayList<>();
+    private final List<Runnable> heldBack = new ArrayList<>();
+    private int connections;
+
+    /** @param roundTrip between two regions */
+    public Network(Scheduler scheduler, Duration roundTrip) {
+        this.scheduler = scheduler;
+        this.regionNanos = roundTrip.toNanos() / 2;
+    }
+
+    /** Adds the host of all processes with this name. */
+    public Host addHost(String name, String region) {
+        Host host = new Host(name, region, InetAddress.ofLiteral("10.0.0." + (hosts.size() + 1)));
+        hosts.put(name, host);
+        return host;
+    }
+
+    public void add(LinkFault fault) {
+        faults.add(fault);
+    }
+
+    public void remove(LinkFault fault) {
+        faults.remove(fault);
+        List<Runnable> retransmitted = List.copyOf(heldBack);
+        heldBack.clear();
+        retransmitted.forEach(packet -> {
+            var _ = scheduler.after(scheduler.random().nextLong(RETRANSMIT_NANOS_MAX), packet);
+        });
+    }
+
+    /** Starts to connect from the calling process. */
+    public Endpoint connect(InetSocketAddress address) {
+        Host from = currentHost();
+        Host to = hosts.values().stream()
+                .filter(host -> host.address().equals(address.getAddress()))
+                .findFirst()
+                .orElse(from);
+        int number = ++connections;
+        InetSocketAddress local = new InetSocketAddress(from.address(), 20_000 + number % 40_000);
+        Endpoint client = new Endpoint(this, number, from, local);
+        Endpoint server = new Endpoint(this, number, to, address);
+        scheduler.currentProcess().own(client);
+        client.handshake(server, () -> Optional.ofNullable(listeners.get(address)));
+        return client;
+    }
+
+    /** Listens on a port of the calling process's host. */
+    public Listener listen(int port) throws BindException {
+        InetSocketAddress address = new InetSocketAddress(currentHost().address(), port);
+        if (listeners.containsKey(address)) {
+            throw new BindException("Address already in use");
+        }
+        Listener listener = new Listener(address, scheduler.currentProcess(), () -> listeners.remove(address));
+        scheduler.currentProcess().own(listener);
+        listeners.put(address, listener);
+        return listener;
+    }
+
+    private Host currentHost() {
+        return Objects.requireNonNull(hosts.get(scheduler.currentProcess().name()));
+    }
+
+    long latencyNanos(Host from, Host to, int connection) {
+        boolean isFar = !from.region().equals(to.region())
+                && !from.region().isEmpty()
+                && !to.region().isEmpty();
+        long nanos = isFar ? regionNanos : LOCAL_NANOS;
+        nanos += scheduler.random().nextLong(nanos / 4 + 1);
+        for (LinkFault fault : faults) {
+            if (!fault.delay().equals(LinkFault.CUT) && affects(fault, from, to, connection)) {
+                nanos += fault.delay().toNanos();
+            }
+        }
+        return nanos;
+    }
+
+    /** Returns whether the direction is cut; if so, it runs the retry after some fault has ended. */
+    boolean holdsBack(Host from, Host to, int connection, Runnable retry) {
+        for (LinkFault fault : faults) {
+            if (fault.delay().equals(LinkFault.CUT) && affects(fault, from, to, connection)) {
+                heldBack.add(retry);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean affects(LinkFault fault, Host from, Host to, int connection) {
+        return (!fault.isPartial() || Integer.bitCount(connection) % 2 == 0)
+                && fault.applies().test(from, to);
+    }
+}

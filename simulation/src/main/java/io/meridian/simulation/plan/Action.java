@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.plan;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** What a step does: an operation of an operator or an owner, or a fault. */
+public enum Action {
+    MOVE(Kind.TOPOLOGY_CHANGE),
+    PLACE_PREFIX(Kind.TOPOLOGY_CHANGE),
+    /** Begins a move, and cancels it. */
+    CANCEL_MOVE(Kind.TOPOLOGY_CHANGE),
+    /** Adds, removes, promotes or demotes a node, spreads voters, adds a group, or limits replicas. */
+    CHANGE_MEMBERS(Kind.TOPOLOGY_CHANGE),
+    SWITCHOVER(Kind.TOPOLOGY_CHANGE),
+    /** Changes the regions of a managed database. */
+    RELOCATE(Kind.OPERATION),
+    /** Loses the target's region, fails it over, and brings it back. */
+    FAILOVER(Kind.OPERATION),
+    REPLAY(Kind.OPERATION),
+    BACK_UP_CLUSTER(Kind.OPERATION),
+    /** Loses all machines, and restores a new cluster. */
+    RESTORE_CLUSTER(Kind.OPERATION),
+    BACK_UP_DATABASE(Kind.OPERATION),
+    RESTORE_DATABASE(Kind.OPERATION),
+    SLEEP(Kind.OPERATION),
+    CREATE(Kind.OPERATION),
+    ROTATE(Kind.OPERATION),
+    /** Creates a user with ACL SETUSER before the steps, and deletes it in this one. */
+    REVOKE_USER(Kind.OPERATION),
+    DELETE(Kind.OPERATION),
+
+    CRASH(Kind.FAULT),
+    /** Stops a node in an orderly way, and starts it again. */
+    RESTART(Kind.FAULT),
+    /** Of the target, or of its whole region. */
+    POWER_LOSS(Kind.FAULT),
+    LOST_DISK(Kind.FAULT),
+    /** One or two nodes run for a while without their data, with an outdated configuration, and cut off. */
+    MISSING_VOLUME(Kind.FAULT),
+    /** Sends a database to sleep on one node, and damages its file there. */
+    DAMAGED_SLEEP_FILE(Kind.FAULT),
+    NODE_PARTITION(Kind.FAULT),
+    ONE_WAY_PARTITION(Kind.FAULT),
+    REGION_PARTITION(Kind.FAULT),
+    SLOW_LINK(Kind.FAULT),
+    /** One group's entries do not reach other regions, while all other messages do. */
+    LAGGING_LOG(Kind.FAULT),
+    /** No node makes progress with the segments that it lacks. */
+    STALLED_REPAIR(Kind.FAULT),
+    /** No file of the backup target can be opened. It may also lose the backups of databases. */
+    BACKUP_OUTAGE(Kind.FAULT),
+    CLOCK_SKEW(Kind.FAULT),
+    /** Of a whole process, or of one thread. */
+    STALL(Kind.FAULT),
+    SLOW_SYNC(Kind.FAULT),
+    FAILED_SYNC(Kind.FAULT);
+
+    private enum Kind {
+        TOPOLOGY_CHANGE,
+        OPERATION,
+        FAULT
+    }
+
+    private final Kind kind;
+
+    Action(Kind kind) {
+        this.kind = kind;
+    }
+
+    public boolean isFault() {
+        return kind == Kind.FAULT;
+    }
+
+    /** Whether it is a fault that can keep a node from answering. */
+    public boolean hindersNodes() {
+        return isFault()
+                && !List.of(CLOCK_SKEW, LAGGING_LOG, STALLED_REPAIR, BACKUP_OUTAGE)
+                        .contains(this);
+    }
+
+    /** Whether the cluster refuses it while another such operation is in progress. */
+    public boolean isExclusive() {
+        return kind == Kind.TOPOLOGY_CHANGE;
+    }
+
+    public static List<Action> operations() {
+        return Stream.of(values()).filter(action -> !action.isFault()).toList();
+    }
+
+    public static List<Action> faults() {
+        return Stream.of(values()).filter(Action::isFault).toList();
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.plan;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * Draws a plan from a seed. Consecutive even seeds go through all pairs, and begin both actions close together. Most
+ * odd seeds let a failover or a restore interrupt an operation, where most data losses have been.
+ */
+public final class RandomPlans {
+    private static final List<List<Integer>> SMALL = List.of(List.of(1, 1), List.of(1, 1, 1), List.of(1, 1, 1));
+
+    private static final List<List<Integer>> WITH_THREE_VOTERS =
+            List.of(List.of(3, 1), List.of(3, 1), List.of(1, 3), List.of(3, 1, 1), List.of(1, 3, 1), List.of(3, 3));
+
+    /** These have the most states, so they are drawn more often. */
+    private static final List<Action> FAVOURITES = List.of(
+            Action.MOVE,
+            Action.MOVE,
+            Action.MOVE,
+            Action.PLACE_PREFIX,
+            Action.RELOCATE,
+            Action.FAILOVER,
+            Action.FAILOVER,
+            Action.FAILOVER,
+            Action.FAILOVER,
+            Action.RESTORE_CLUSTER);
+
+    private static final Set<Action> MOVES =
+            EnumSet.of(Action.MOVE, Action.PLACE_PREFIX, Action.CANCEL_MOVE, Action.RELOCATE);
+
+    private static final Set<Action> ON_MANAGED =
+            EnumSet.of(Action.RELOCATE, Action.BACK_UP_DATABASE, Action.RESTORE_DATABASE, Action.ROTATE, Action.DELETE);
+
+    /** The actions whose effects span groups or replicas, or that a failover must not undo. */
+    private static final List<Action> INTERRUPTED = List.of(
+            Action.MOVE,
+            Action.MOVE,
+            Action.MOVE,
+            Action.MOVE,
+            Action.PLACE_PREFIX,
+            Action.PLACE_PREFIX,
+            Action.RELOCATE,
+            Action.RELOCATE,
+            Action.CREATE,
+            Action.DAMAGED_SLEEP_FILE,
+            Action.RESTORE_DATABASE,
+            Action.REVOKE_USER);
+
+    /** What leaves the survivors of a failover behind. */
+    private static final List<Action> LAGS = List.of(
+            Action.LAGGING_LOG,
+            Action.LAGGING_LOG,
+            Action.LAGGING_LOG,
+            Action.REGION_PARTITION,
+            Action.NODE_PARTITION,
+            Action.CRASH,
+            Action.CRASH,
+            Action.STALLED_REPAIR,
+            Action.STALLED_REPAIR,
+            Action.SLOW_LINK);
+
+    /** No change of the topology begins during an outage, but these lags let it. */
+    private static final Set<Action> QUIET_LAGS = EnumSet.of(Action.LAGGING_LOG, Action.STALLED_REPAIR);
+
+    private static final List<Trigger> MOVE_STATES = List.of(
+            Trigger.KEYS_ARRIVING,
+            Trigger.SOURCE_LEFT,
+            Trigger.SOURCE_LEFT,
+            Trigger.TARGET_SERVING,
+            Trigger.TARGET_SERVING,
+            Trigger.TARGET_SERVING,
+            Trigger.SWEEPING);
+
+    private final long seed;
+    private final SplittableRandom random;
+    private final List<Step> steps = new ArrayList<>();
+
+    /** Most steps concern this database, so that they meet. */
+    private int database;
+
+    private RandomPlans(long seed) {
+        this.seed = seed;
+        this.random = new SplittableRandom(seed).split();
+    }
+
+    public static Plan of(long seed) {
+        return new RandomPlans(seed).draw();
+    }
+
+    /** The pair that a seed's plan begins with; empty for an odd seed. */
+    public static Optional<Pair> pairOf(long seed) {
+        return Optional.of(Pair.ALL.get(Math.floorMod(seed / 2, Pair.ALL.size())))
+                .filter(_ -> seed % 2 == 0);
+    }
+
+    private Plan draw() {
+        List<Action> pair = new ArrayList<>();
+        pairOf(seed).ifPresent(due -> pair.addAll(List.of(due.first(), due.second())));
+        Collections.shuffle(pair, random);
+        boolean isRecovery = isRecovery();
+        List<Action> others = isRecovery ? interruptedOperation() : new ArrayList<>();
+        int operations = (pair.isEmpty() && !isRecovery ? 2 : 0) + random.nextInt(2);
+        int faults = random.nextInt(isRecovery ? 2 : pair.isEmpty() ? 4 : 3);
+        for (int i = 0; i < operations + faults; i++) {
+            List<Action> choices =
+                    i >= operations ? Action.faults() : random.nextBoolean() ? FAVOURITES : Action.operations();
+            // Mostly at the end, where it does not separate the others.
+            others.add(
+                    isRecovery && random.nextBoolean() ? others.size() : random.nextInt(others.size() + 1),
+                    oneOf(choices));
+        }
+        if (Stream.concat(pair.stream(), others.stream()).anyMatch(Action.RESTORE_DATABASE::equals)
+                && random.nextBoolean()) {
+            others.add(others.indexOf(Action.RESTORE_DATABASE) + 1, Action.BACKUP_OUTAGE);
+        }
+        List<Action> all = Stream.concat(pair.stream(), others.stream()).toList();
+        database = all.stream().anyMatch(ON_MANAGED::contains) ? 1 : random.nextInt(2);
+
+        prepareFor(all);
+        int prepared = steps.size();
+        if (!pair.isEmpty()) {
+            steps.add(step(Trigger.IDLE, random.nextInt(1_000), pair.getFirst()));
+            steps.add(step(Trigger.AT_ONCE, upTo(50), pair.getLast()));
+        }
+        for (Action action : others) {
+            Trigger trigger = steps.size() == prepared ? Trigger.IDLE : nextTrigger(action);
+            int delayMillis =
+                    switch (trigger) {
+                        case AT_ONCE, IDLE -> upTo(3_000);
+                        case FILE_CHANGING, BACKUP_OPENED -> 0;
+                        default -> upTo(200);
+                    };
+            steps.add(step(trigger, delayMillis, action));
+        }
+        return new Plan(seed, shapeFor(all), random.nextInt(10_000), clientsFor(all), random.nextBoolean(), steps);
+    }
+
+    private List<Action> interruptedOperation() {
+        List<Action> actions = new ArrayList<>();
+        actions.add(oneOf(random.nextInt(6) == 0 ? Action.operations() : INTERRUPTED));
+        if (random.nextInt(3) == 0) {
+            actions.add(Action.RESTORE_CLUSTER);
+            return actions;
+        }
+        actions.add(MOVES.contains(actions.getFirst()) ? 1 : random.nextInt(2), Action.FAILOVER);
+        if (random.nextInt(4) != 0) {
+            Action lag = oneOf(LAGS);
+
+            int latest = actions.indexOf(Action.FAILOVER);
+            actions.add(QUIET_LAGS.contains(lag) ? random.nextInt(latest + 1) : latest, lag);
+            if (random.nextInt(5) == 0) {
+                // The invariants of each entry end at a failover.
+                actions.remove(Action.FAILOVER);
+            }
+        }
+        return actions;
+    }
+
+    /** Adds the steps without which others would have nothing to do, and sometimes a history of moves. */
+    private void prepareFor(List<Action> actions) {
+        List<Action> before = new ArrayList<>();
+        if (actions.contains(Action.RESTORE_CLUSTER)) {
+            before.add(Action.BACK_UP_CLUSTER);
+        }
+        if (actions.contains(Action.RESTORE_DATABASE)) {
+            before.add(Action.BACK_UP_DATABASE);
+        }
+        if (random.nextInt(4) == 0) {
+            before.add(oneOf(List.of(Action.MOVE, Action.PLACE_PREFIX, Action.CHANGE_MEMBERS, Action.SWITCHOVER)));
+        }
+        if (actions.contains(Action.REPLAY)) {
+            before.add(Action.FAILOVER);
+        }
+        before.forEach(action -> steps.add(step(Trigger.IDLE, upTo(500), action)));
+    }
+
+    /** Mostly a state that the recent steps lead to. */
+    private Trigger nextTrigger(Action action) {
+        List<Trigger> likely = new ArrayList<>(List.of(Trigger.AT_ONCE, Trigger.AT_ONCE));
+        likely.add(oneOf(List.of(Trigger.AT_ONCE, Trigger.IDLE, Trigger.SNAPSHOT_BEGUN)));
+        if (action == Action.CRASH || action == Action.POWER_LOSS || action == Action.FAILED_SYNC) {
+            likely.addAll(Collections.nCopies(3, Trigger.FILE_CHANGING));
+        }
+        Step last = steps.getLast();
+        for (Step step : steps.subList(Math.max(0, steps.size() - 2), steps.size())) {
+            if (MOVES.contains(step.action())) {
+                // Only the states that are still to come.
+                int passed = MOVES.contains(last.action()) ? -1 : MOVE_STATES.lastIndexOf(last.trigger());
+                likely.addAll(MOVE_STATES.subList(passed + 1, MOVE_STATES.size()));
+            }
+            switch (step.action()) {
+                case FAILOVER ->
+                    likely.addAll(List.of(
+                            Trigger.LOG_FROZEN, Trigger.EPOCH_BEGUN, Trigger.EPOCH_BEGUN, Trigger.TOPOLOGY_CHANGED));
+                case CHANGE_MEMBERS, SWITCHOVER, CREATE ->
+                    likely.addAll(List.of(Trigger.TOPOLOGY_CHANGED, Trigger.ELECTED));
+                case CRASH, RESTART, POWER_LOSS, RESTORE_CLUSTER -> likely.add(Trigger.ELECTED);
+                case LOST_DISK -> likely.add(Trigger.SNAPSHOT_REQUESTED);
+                case BACK_UP_DATABASE, RESTORE_DATABASE -> likely.addAll(Collections.nCopies(4, Trigger.BACKUP_OPENED));
+                default -> {}
+            }
+        }
+        return oneOf(likely);
+    }
+
+    private Step step(Trigger trigger, int delayMillis, Action action) {
+        boolean isState = trigger != Trigger.AT_ONCE && trigger != Trigger.IDLE;
+        Target target = isState && (trigger == Trigger.FILE_CHANGING || random.nextBoolean())
+                ? Target.TRIGGER
+                : oneOf(List.of(
+                        Target.DATABASE_LEADER,
+                        Target.DATABASE_LEADER,
+                        Target.METADATA_LEADER,
+                        Target.BYSTANDER,
+                        Target.ANY));
+        if (trigger != Trigger.IDLE
+                && !steps.isEmpty()
+                && steps.getLast().action() == Action.FAILOVER
+                && !action.isFault()
+                && random.nextBoolean()) {
+            target = Target.LOST_REGION;
+        }
+        boolean isOutage = isRecovery() && !QUIET_LAGS.contains(action) && LAGS.contains(action);
+        if (isOutage && random.nextInt(4) != 0) {
+            target = Target.BYSTANDER;
+        }
+        int concerned = random.nextInt(6) == 0 ? random.nextInt(Step.DATABASES) : database;
+        if (action == Action.CREATE) {
+            concerned = 2;
+        } else if (ON_MANAGED.contains(action)
+                && (concerned == 0 || steps.stream().noneMatch(step -> step.action() == Action.CREATE))) {
+            concerned = 1;
+        }
+        boolean isLong =
+                isOutage || QUIET_LAGS.contains(action) || action == Action.MISSING_VOLUME || random.nextInt(5) == 0;
+        int millis = isLong ? random.nextInt(2_000, 20_000) : random.nextInt(300, 4_000);
+        return new Step(trigger, delayMillis, action, target, concerned, random.nextInt(10_000), millis);
+    }
+
+    private boolean isRecovery() {
+        return seed % 2 != 0 && Math.floorMod(seed, 8) != 7;
+    }
+
+    private Shape shapeFor(List<Action> actions) {
+        boolean needsVoters = actions.contains(Action.LOST_DISK)
+                || actions.contains(Action.DAMAGED_SLEEP_FILE)
+                || random.nextInt(3) == 0;
+        List<Integer> nodes = oneOf(needsVoters ? WITH_THREE_VOTERS : SMALL);
+        return new Shape(
+                nodes,
+                nodes.getFirst() == 3 && random.nextInt(4) == 0 ? 2 : 1,
+                oneOf(List.of(4, 30, 80, 160)),
+                oneOf(List.of(2, 5, 15, 1_800)),
+                random.nextInt(4) != 0);
+    }
+
+    private List<Clients> clientsFor(List<Action> actions) {
+        return Stream.of(Clients.values())
+                .filter(kind -> kind == Clients.KEYS
+                        || (kind == Clients.TOPICS && actions.contains(Action.STALLED_REPAIR))
+                        || random.nextBoolean())
+                .toList();
+    }
+
+    /** Evenly distributed on a logarithmic scale, from 0. */
+    private int upTo(int max) {
+        return (int) Math.pow(max + 1, random.nextDouble()) - 1;
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

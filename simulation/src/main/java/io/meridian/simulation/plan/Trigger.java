@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.plan;
+
+/** What a step waits for once the step before it has begun. It begins anyway if a state is not reached in time. */
+public enum Trigger {
+    AT_ONCE,
+    /** All earlier steps have finished. */
+    IDLE,
+    /** A group begins to receive keys. */
+    KEYS_ARRIVING,
+    /** A group has stopped serving the keys that it gives away. */
+    SOURCE_LEFT,
+    /** A group has begun to serve the keys that it has received. */
+    TARGET_SERVING,
+    /** A group begins to delete its old keys. */
+    SWEEPING,
+    TOPOLOGY_CHANGED,
+    /** A failover has frozen a log, and is about to record its end. */
+    LOG_FROZEN,
+    /** A group continues after a failover. */
+    EPOCH_BEGUN,
+    ELECTED,
+    SNAPSHOT_BEGUN,
+    /** A replica begins to fetch the leader's snapshot. */
+    SNAPSHOT_REQUESTED,
+    /** A node is about to create, rename, link or delete a file. */
+    FILE_CHANGING,
+    /** A node opens a file of a database's backup. */
+    BACKUP_OPENED;
+
+    /** The occurrence that a step with this choice waits for, from 1. */
+    public int occurrence(int choice) {
+        return 1
+                + Math.floorMod(
+                        choice / 2,
+                        switch (this) {
+                            case FILE_CHANGING -> choice % 2 == 0 ? 30 : 400;
+                            case BACKUP_OPENED -> 6;
+                            default -> 1;
+                        });
+    }
+}

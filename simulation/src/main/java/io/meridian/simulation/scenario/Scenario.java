@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.scenario;
+
+import io.meridian.simulation.check.History;
+import io.meridian.simulation.check.LostWrites;
+import io.meridian.simulation.check.ReplicaWatch;
+import io.meridian.simulation.check.Write;
+import io.meridian.simulation.check.WriteCheck;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.cluster.Signals;
+import io.meridian.simulation.cluster.Timeline;
+import io.meridian.simulation.cluster.ViolationException;
+import io.meridian.simulation.disk.Disks;
+import io.meridian.simulation.hooks.Hooks;
+import io.meridian.simulation.network.MemorySelectorProvider;
+import io.meridian.simulation.network.Network;
+import io.meridian.simulation.operator.Admin;
+import io.meridian.simulation.operator.Owner;
+import io.meridian.simulation.operator.Recovery;
+import io.meridian.simulation.operator.Replays;
+import io.meridian.simulation.plan.Action;
+import io.meridian.simulation.plan.Clients;
+import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.runtime.Scheduler;
+import io.meridian.simulation.runtime.ThreadHooks;
+import io.meridian.simulation.step.Steps;
+import io.meridian.simulation.workload.Contents;
+import io.meridian.simulation.workload.Workload;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One run of a plan: it starts a cluster, runs the steps under load, lets the operator recover, and checks the result.
+ */
+final class Scenario {
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Pattern PRODUCT_FRAME = Pattern.compile("at io\\.meridian\\.(?!simulation)");
+
+    private final Plan plan;
+    private final Scheduler scheduler;
+    private final Timeline timeline;
+    private final Cluster cluster;
+    private final History history;
+    private final ReplicaWatch replicas;
+    private final List<Database> databases = Database.all();
+    private final Owner owner;
+    private final Workload workload;
+    private final Steps steps;
+    private final Recovery recovery;
+    private final Replays replays;
+
+    private Scenario(Plan plan, Cluster cluster, Signals signals) {
+        this.plan = plan;
+        this.cluster = cluster;
+        this.scheduler = cluster.scheduler();
+        this.timeline = cluster.timeline();
+        this.history = new History(scheduler);
+
+        Admin admin = new Admin(cluster);
+        this.replicas = new ReplicaWatch(cluster, history, signals);
+        this.owner = new Owner(cluster, history, databases);
+        this.workload = new Workload(cluster, history, owner);
+        this.steps = new Steps(plan, new Steps.Parts(cluster, admin, owner, history, replicas, signals, databases));
+        this.recovery = new Recovery(cluster, admin, owner, history, databases);
+        this.replays = new Replays(cluster, admin);
+    }
+
+    /** Runs a plan on the calling thread, with its files in a new folder. */
+    static Report run(Plan plan, Scheduler scheduler, Path folder, boolean keepsTimeline) throws IOException {
+        Network network = new Network(scheduler, Duration.ofMillis(plan.shape().roundTripMillis()));
+        Signals signals = new Signals();
+        boolean mayLosePower = plan.has(Action.POWER_LOSS) || plan.has(Action.FAILOVER);
+        try (Disks disks = new Disks(scheduler, folder, mayLosePower, signals::fire);
+                Timeline timeline = new Timeline(scheduler)) {
+            Scenario scenario =
+                    new Scenario(plan, new Cluster(scheduler, network, disks, timeline, plan.shape()), signals);
+            Thread.setDefaultUncaughtExceptionHandler(scenario::threadDied);
+            Hooks.install(new Hooks.Handlers(
+                    new ThreadHooks(scheduler), disks, MemorySelectorProvider.on(network), scenario.replicas));
+            try {
+                return scenario.report(scheduler.run(scenario::playAndShowHangs), keepsTimeline);
+            } finally {
+                Hooks.install(null);
+                Thread.setDefaultUncaughtExceptionHandler(null);
+            }
+        }
+    }
+
+    private void threadDied(Thread thread, Throwable thrown) {
+        String process = Hooks.isSimulated() ? scheduler.currentProcess().name() : "";
+        if (cluster.machines().stream()
+                .anyMatch(machine -> machine.name().equals(process) && machine.hasDiskErrors())) {
+            timeline.add("thread " + thread.getName() + " dies of " + thrown);
+        } else {
+            scheduler.fail(Invariant.NO_CRASH.violated("thread " + thread.getName() + " of " + process + " dies of "
+                    + ViolationException.stackTraceOf(thrown)));
+        }
+    }
+
+    private void playAndShowHangs() {
+        try {
+            play();
+        } catch (ViolationException violation) {
+            if (violation.invariant() == Invariant.LIVENESS) {
+                // Idle threads wait in a library.
+                scheduler.describeAll().stream()
+                        .filter(stack -> PRODUCT_FRAME.matcher(stack).find())
+                        .forEach(timeline::add);
+            }
+            throw violation;
+        }
+    }
+
+    private void play() {
+        if (!cluster.start()) {
+            throw Invariant.LIVENESS.violated("a new cluster does not become ready");
+        }
+        steps.prepare();
+        workload.start(databases, plan.clients());
+        scheduler.spawn(scheduler.harness(), "topology", this::watchTopology);
+        scheduler.sleep(1_000);
+        steps.run();
+        scheduler.sleep(500);
+        workload.stop();
+
+        timeline.add("the steps have ended");
+        recovery.awaitHealth();
+        LostWrites lostWrites = new LostWrites("", true);
+        if (history.hasFailover()) {
+            // Before the replay, which repeats a lost revocation.
+            owner.requirePromises();
+            checked()
+                    .forEach(database ->
+                            new WriteCheck(history, database, read(database).values()).requireConfirmedWrites());
+            lostWrites = replays.replayAll();
+            recovery.awaitHealth();
+        }
+        check(lostWrites);
+    }
+
+    /** The cluster remembers which nodes have been irreplaceable. */
+    private void watchTopology() {
+        while (!scheduler.harness().isKilled()) {
+            var _ = cluster.topology();
+            scheduler.sleep(50);
+        }
+    }
+
+    /** The databases whose data must still be there. */
+    private List<Database> checked() {
+        boolean mayUndoDeletions = history.hasFailover() || history.clusterRestores() > 0;
+        return databases.stream()
+                .filter(database -> database.exists() && !(mayUndoDeletions && owner.mayHaveDeleted(database)))
+                .toList();
+    }
+
+    private Contents read(Database database) {
+        return Contents.read(cluster, history, database, plan.clients().contains(Clients.TOPICS));
+    }
+
+    private void check(LostWrites lostWrites) {
+        owner.requirePromises();
+        replicas.requireOneOwner(cluster.topology().stream()
+                .flatMap(topology -> topology.groups().stream())
+                .map(group -> group.id().toString())
+                .collect(Collectors.toSet()));
+        for (Database database : checked()) {
+            Contents contents = read(database);
+            Supplier<WriteCheck> current = () -> new WriteCheck(
+                    history,
+                    database,
+                    Stream.concat(contents.values().stream(), workload.receiver().received().stream())
+                            .toList());
+            long deadline = scheduler.nowNanos() + DELIVERY_TIMEOUT.toNanos();
+            while (scheduler.nowNanos() < deadline
+                    && awaitsMessages(current.get().lost(lostWrites))) {
+                scheduler.sleep(500);
+            }
+            current.get().requireAll(lostWrites);
+            current.get().requireConsistency(contents.reads());
+        }
+        recovery.verify();
+    }
+
+    private static boolean awaitsMessages(List<Write> missing) {
+        return !missing.isEmpty() && missing.stream().allMatch(write -> write.kind() == Clients.QUEUE);
+    }
+
+    private Report report(Optional<Throwable> failure, boolean keepsTimeline) {
+        Optional<ViolationException> violation = failure.map(thrown -> thrown instanceof ViolationException known
+                ? known
+                : Invariant.SIMULATOR.violated(ViolationException.stackTraceOf(thrown)));
+        return new Report(
+                violation.map(ViolationException::invariant).orElse(null),
+                violation.map(found -> String.valueOf(found.getMessage())).orElse(""),
+                scheduler.hash(),
+                scheduler.nowNanos() / 1e9,
+                scheduler.steps(),
+                history.acknowledgedWrites(),
+                steps.overlaps(),
+                keepsTimeline || violation.isPresent() ? timeline.lines() : List.of());
+    }
+}

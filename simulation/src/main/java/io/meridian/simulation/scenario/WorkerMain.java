@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.scenario;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.runtime.Scheduler;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Runs each plan that it reads from its input, and prints the report. Each is one line of JSON. */
+public final class WorkerMain {
+    /** A step that takes this much real time is taken to hang. */
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** A plan, and whether to report its timeline even if it passes. */
+    public record Request(Plan plan, boolean keepsTimeline) {}
+
+    private WorkerMain() {}
+
+    public static void main(String[] arguments) throws IOException {
+        PrintStream out = System.out;
+        System.setOut(System.err);
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+            Request request = JSON.readValue(line, Request.class);
+            Scheduler scheduler = new Scheduler(request.plan().seed());
+            Thread watchdog = Thread.ofPlatform().daemon().start(() -> watch(scheduler));
+            PrintWriter trace = trace(scheduler, request.plan());
+            Report report = Scenario.run(
+                    request.plan(), scheduler, Path.of("scenario").toAbsolutePath(), request.keepsTimeline());
+            trace.close();
+            watchdog.interrupt();
+            out.println(JSON.writeValueAsString(report));
+            out.flush();
+        }
+    }
+
+    private static PrintWriter trace(Scheduler scheduler, Plan plan) throws IOException {
+        String folder = System.getProperty("simulation.trace");
+        if (folder == null) {
+            return new PrintWriter(Writer.nullWriter());
+        }
+        Path file = Files.createTempFile(Files.createDirectories(Path.of(folder)), plan.seed() + "-", ".txt");
+        PrintWriter trace = new PrintWriter(Files.newBufferedWriter(file));
+        scheduler.traceTo(trace);
+        return trace;
+    }
+
+    /** Ends the JVM if a thread blocks the carrier, or never yields it. */
+    private static void watch(Scheduler scheduler) {
+        try {
+            for (long seen = -1; seen != scheduler.steps(); Thread.sleep(STEP_TIMEOUT)) {
+                seen = scheduler.steps();
+            }
+            System.err.println("no progress for " + STEP_TIMEOUT.toSeconds() + " s, in " + scheduler.describeCurrent());
+            Runtime.getRuntime().halt(1);
+        } catch (InterruptedException _) {
+            // The scenario has ended.
+        }
+    }
+}

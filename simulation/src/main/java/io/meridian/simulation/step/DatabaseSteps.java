@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.step;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.chaos.history.Outcome;
+import io.meridian.simulation.check.Activities.Effect;
+import io.meridian.simulation.check.History;
+import io.meridian.simulation.check.Restore;
+import io.meridian.simulation.client.Http;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.operator.Admin;
+import io.meridian.simulation.operator.Owner;
+import io.meridian.simulation.runtime.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** What an owner does to a managed database, and sleep. */
+final class DatabaseSteps {
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final long POLL_MILLIS = 300;
+
+    private final Cluster cluster;
+    private final Scheduler scheduler;
+    private final Admin admin;
+    private final Owner owner;
+    private final History history;
+    // By the database's label.
+    private final Map<String, Backup> backups = new HashMap<>();
+
+    private record Backup(String id, long requestedNanos, long doneNanos) {}
+
+    DatabaseSteps(Cluster cluster, Admin admin, Owner owner, History history) {
+        this.cluster = cluster;
+        this.scheduler = cluster.scheduler();
+        this.admin = admin;
+        this.owner = owner;
+        this.history = history;
+    }
+
+    private static Effect effectOf(Http.Response response) {
+        if (!response.isAnswered()) {
+            return Effect.NONE;
+        }
+        return response.outcome() == Outcome.FAIL ? Effect.REFUSED : Effect.DONE;
+    }
+
+    /** Mostly with all other regions as read regions, so that it can be failed over. */
+    Map<String, Object> placement(SplittableRandom random) {
+        List<String> others = new ArrayList<>(cluster.regions());
+        String home = others.remove(random.nextInt(others.size()));
+        others.removeIf(_ -> random.nextInt(5) == 0);
+        return Map.of("primary_region", home, "read_regions", others, "dedicated", random.nextInt(5) == 0);
+    }
+
+    Effect create(Attempt attempt) {
+        Database database = attempt.database();
+        if (!database.isManaged() || owner.hasCreated(database) || owner.mayHaveDeleted(database)) {
+            return Effect.NONE;
+        }
+        return effectOf(owner.create(attempt.node(), database, placement(attempt.random())));
+    }
+
+    private Effect onManaged(Attempt attempt, Function<Database, Effect> action) {
+        Database database = attempt.database();
+        return database.isManaged() && database.exists() ? action.apply(database) : Effect.NONE;
+    }
+
+    Effect rotate(Attempt attempt) {
+        return onManaged(attempt, database -> effectOf(owner.rotate(attempt.node(), database)));
+    }
+
+    Effect revokeUser(Attempt attempt) {
+        return switch (owner.deleteUser(attempt.node(), attempt.database())) {
+            case OK, UNKNOWN -> Effect.DONE;
+            case FAIL -> Effect.REFUSED;
+        };
+    }
+
+    Effect delete(Attempt attempt) {
+        return onManaged(attempt, database -> effectOf(owner.delete(attempt.node(), database)));
+    }
+
+    Effect relocate(Attempt attempt) {
+        return onManaged(attempt, database -> {
+            String path = "database/" + database.uuid();
+            Http.Response response = owner.send(attempt.node(), "PATCH", path, placement(attempt.random()));
+            if (response.outcome() == Outcome.OK
+                    && response.json().path("modifying_state").asText().isEmpty()) {
+                return Effect.NONE;
+            }
+            if (response.outcome() == Outcome.OK) {
+                var _ = poll(
+                        path, record -> record.path("modifying_state").asText().isEmpty());
+            }
+            return effectOf(response);
+        });
+    }
+
+    /** Returns the first current answer that fits; empty if none comes in time. */
+    private Optional<JsonNode> poll(String path, Predicate<JsonNode> isFinal) {
+        long deadline = scheduler.nowNanos() + PATIENCE.toNanos();
+        while (scheduler.nowNanos() < deadline) {
+            scheduler.sleep(POLL_MILLIS);
+            Http.Response response = owner.ask(cluster.anyServing(), "GET", path, "");
+            if (response.status() == 404) {
+                break;
+            }
+            if (response.status() == 200
+                    && !response.headers().containsKey("meridian-stale")
+                    && isFinal.test(response.json())) {
+                return Optional.of(response.json());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isFinished(Http.Response response) {
+        return response.outcome() == Outcome.OK
+                && !"pending".equals(response.headers().get("meridian-state"));
+    }
+
+    Effect backUp(Attempt attempt) {
+        return onManaged(attempt, database -> {
+            long requestedNanos = scheduler.nowNanos();
+            Http.Response response = owner.send(
+                    attempt.node(), "POST", "create-backup/" + database.uuid(), Map.of("name", "at-" + requestedNanos));
+            if (isFinished(response)) {
+                String id = response.headers().getOrDefault("meridian-backup-id", "");
+                backups.put(database.label(), new Backup(id, requestedNanos, scheduler.nowNanos()));
+            }
+            return effectOf(response);
+        });
+    }
+
+    Effect restore(Attempt attempt) {
+        return onManaged(attempt, database -> {
+            Backup backup = backups.get(database.label());
+            if (backup == null) {
+                return Effect.NONE;
+            }
+            Restore restore =
+                    new Restore(database::equals, backup.requestedNanos(), backup.doneNanos(), scheduler.nowNanos());
+            history.add(restore);
+            int failovers = history.failovers();
+            // A region that has been failed over may restore its own copy.
+            boolean wasUndivided = failovers == 0 || (failovers == 1 && cluster.isPastFailover());
+            Http.Response response = owner.send(
+                    attempt.node(), "POST", "restore-backup/" + database.uuid(), Map.of("backup_id", backup.id()));
+            if (isFinished(response) && wasUndivided && history.failovers() == failovers) {
+                restore.completed(scheduler.nowNanos());
+            } else if (response.outcome() == Outcome.FAIL) {
+                history.remove(restore);
+            }
+            return effectOf(response);
+        });
+    }
+
+    /** The clients leave the database alone for a while, and the operator sends it to sleep on some nodes. */
+    Effect sleep(Attempt attempt) {
+        Database database = attempt.database();
+        long untilNanos = scheduler.nowNanos()
+                + TimeUnit.MILLISECONDS.toNanos(attempt.step().millis());
+        database.idleUntil(untilNanos);
+        boolean isAsleep = false;
+        for (Machine node : cluster.serving()) {
+            if (database.exists() && (!isAsleep || attempt.random().nextInt(4) != 0)) {
+                isAsleep |= admin.call(node, "sleep name=" + database.name()).hasBegun();
+            }
+        }
+        scheduler.delay(Math.max(0, untilNanos - scheduler.nowNanos()));
+        return isAsleep ? Effect.DONE : Effect.NONE;
+    }
+}

@@ -1,0 +1,331 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.step;
+
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Topology;
+import io.meridian.proto.MoveRecord;
+import io.meridian.simulation.check.Activities.Effect;
+import io.meridian.simulation.check.ReplicaWatch;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.disk.BackupTarget;
+import io.meridian.simulation.disk.Disk;
+import io.meridian.simulation.network.Host;
+import io.meridian.simulation.network.LinkFault;
+import io.meridian.simulation.operator.Admin;
+import io.meridian.simulation.runtime.Scheduler;
+import io.meridian.simulation.runtime.SimulatedProcess;
+import io.meridian.store.Store;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Injects a fault, and returns when it has ended. */
+final class Faults {
+    private final Cluster cluster;
+    private final Scheduler scheduler;
+    private boolean leavesNodeBroken;
+
+    /** The guarantees cover the loss of one disk, or of one node. */
+    private boolean hasLostCopy;
+
+    Faults(Cluster cluster, boolean leavesNodeBroken) {
+        this.cluster = cluster;
+        this.scheduler = cluster.scheduler();
+        this.leavesNodeBroken = leavesNodeBroken;
+    }
+
+    private void announce(Attempt attempt, String what, String... regions) {
+        cluster.timeline().add("fault: " + what + ", for " + attempt.step().millis() + " ms");
+        attempt.activity().confineTo(regions);
+    }
+
+    private Effect lastUntil(Attempt attempt, Runnable end) {
+        scheduler.sleep(attempt.step().millis());
+        cluster.timeline().add("the " + attempt.step().action() + " ends");
+        end.run();
+        return Effect.DONE;
+    }
+
+    Effect crash(Attempt attempt) {
+        Machine node = attempt.target();
+        announce(attempt, node + " crashes", node.region());
+        node.hold();
+        return lastUntil(attempt, () -> releaseUnlessBroken(node));
+    }
+
+    Effect restart(Attempt attempt) {
+        Machine node = attempt.target();
+        announce(attempt, node + " shuts down", node.region());
+        node.shutDownAndHold();
+        return lastUntil(attempt, () -> releaseUnlessBroken(node));
+    }
+
+    private void releaseUnlessBroken(Machine node) {
+        if (leavesNodeBroken && !hasLostCopy && cluster.isDispensable(node)) {
+            cluster.timeline().add(node + " stays down");
+            leavesNodeBroken = false;
+            hasLostCopy = true;
+        } else {
+            node.release();
+        }
+    }
+
+    /** Whether a node or a disk is gone for good. */
+    boolean hasLostCopy() {
+        return hasLostCopy;
+    }
+
+    Effect losePower(Attempt attempt) {
+        Machine node = attempt.target();
+        List<Machine> machines = attempt.random().nextBoolean() ? List.of(node) : cluster.machinesOf(node.region());
+        announce(attempt, machines + " lose power", node.region());
+        return lastUntil(attempt, cutPower(machines));
+    }
+
+    /** Returns what restores the power. Until then, their peers get no resets. */
+    Runnable cutPower(List<Machine> machines) {
+        List<Host> hosts = machines.stream().map(Machine::host).toList();
+        Runnable reconnect = add(LinkFault.cut((from, to) -> hosts.contains(from) || hosts.contains(to)));
+        for (Machine machine : machines) {
+            machine.hold();
+            machine.disk().losePower();
+        }
+        return () -> {
+            reconnect.run();
+            machines.forEach(Machine::release);
+        };
+    }
+
+    /** The target, or another node, whose data the cluster can do without. */
+    private Optional<Machine> dispensable(Attempt attempt) {
+        return Optional.of(attempt.target())
+                .filter(cluster::isDispensable)
+                .or(() -> attempt.anyOf(cluster.serving().stream().filter(cluster::isDispensable)))
+                .filter(_ -> !hasLostCopy);
+    }
+
+    Effect loseDisk(Attempt attempt) {
+        Machine node = dispensable(attempt).orElse(null);
+        if (node == null) {
+            return Effect.NONE;
+        }
+        hasLostCopy = true;
+        announce(attempt, node + " loses its disk");
+        node.hold();
+        node.disk().wipe();
+        return lastUntil(attempt, node::release);
+    }
+
+    /** The nodes are cut off, because one that took on a new vote could not get its old directory back. */
+    Effect unmountVolumes(Attempt attempt) {
+        Machine node = attempt.target();
+        List<Machine> region = cluster.machinesOf(node.region()).stream()
+                .filter(cluster.initialMachines()::contains)
+                .toList();
+        if (cluster.isNew()
+                || !region.contains(node)
+                || cluster.machines().stream().anyMatch(any -> any.disk().isUnmounted())) {
+            return Effect.NONE;
+        }
+        // All voters of a group would bootstrap it again, which only 'initial-cluster-state: existing' prevents.
+        List<Machine> machines = Stream.concat(Stream.of(node), region.stream())
+                .distinct()
+                .limit(region.size() > 2 ? 2 : 1)
+                .toList();
+        Cluster.Outdated file = attempt.oneOf(List.of(Cluster.Outdated.values()));
+        announce(attempt, machines + " start without their volumes, with the configuration " + file, node.region());
+        Runnable reconnect = isolate(machines.stream().map(Machine::host).toList()::contains);
+        cluster.configureUnmounted(file);
+        machines.forEach(machine -> machine.restartAfter(machine.disk()::unmount));
+        return lastUntil(attempt, () -> {
+            machines.forEach(machine -> machine.restartAfter(machine.disk()::mount));
+            reconnect.run();
+        });
+    }
+
+    Effect stallRepairs(Attempt attempt, ReplicaWatch replicas) {
+        announce(attempt, "all repairs of segments stall");
+        replicas.stallRepairs(Duration.ofMillis(attempt.step().millis()));
+        return lastUntil(attempt, () -> {});
+    }
+
+    Effect failBackupTarget(Attempt attempt) {
+        BackupTarget target = cluster.backupTarget();
+        boolean losesFiles = attempt.random().nextBoolean();
+        announce(attempt, "the backup target fails" + (losesFiles ? ", and loses the backups of databases" : ""));
+        target.beginOutage();
+        if (losesFiles) {
+            target.loseDatabaseBackups();
+        }
+        return lastUntil(attempt, target::endOutage);
+    }
+
+    /** The database wakes when its clients return, at the end of the step. */
+    Effect damageSleepFile(Attempt attempt, Admin admin) {
+        Machine node = dispensable(attempt).orElse(null);
+        Database database = attempt.database();
+        if (node == null || !database.exists()) {
+            return Effect.NONE;
+        }
+        hasLostCopy = true;
+        database.idleUntil(scheduler.nowNanos()
+                + TimeUnit.MILLISECONDS.toNanos(attempt.step().millis() + 1_000));
+        scheduler.sleep(300);
+        var _ = admin.call(node, "sleep name=" + database.name());
+        scheduler.sleep(300);
+        // A restore may have wiped the disk meanwhile.
+        List<Path> damaged = !node.isServing()
+                ? List.of()
+                : node.disk().damage(Pattern.compile("store/groups/[^/]+/sleeping/db-.*"));
+        announce(attempt, "damaged " + damaged);
+        return damaged.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
+    }
+
+    private Runnable add(LinkFault fault) {
+        cluster.network().add(fault);
+        return () -> cluster.network().remove(fault);
+    }
+
+    /** Cuts the links between nodes that leave a side. Clients can still reach it. */
+    Runnable isolate(Predicate<Host> isInside) {
+        return add(LinkFault.cut(betweenNodes((from, to) -> isInside.test(from) != isInside.test(to))));
+    }
+
+    private BiPredicate<Host, Host> betweenNodes(BiPredicate<Host, Host> applies) {
+        Host harness = cluster.harnessHost();
+        return (from, to) -> applies.test(from, to) && !from.equals(harness) && !to.equals(harness);
+    }
+
+    Effect partitionNode(Attempt attempt) {
+        Machine node = attempt.target();
+        announce(attempt, node + " is cut off", node.region());
+        return lastUntil(attempt, isolate(node.host()::equals));
+    }
+
+    Effect partitionOneWay(Attempt attempt) {
+        Host host = attempt.target().host();
+        boolean isOutbound = attempt.random().nextBoolean();
+        announce(attempt, host.name() + " cannot " + (isOutbound ? "send" : "receive"), host.region());
+        return lastUntil(attempt, add(LinkFault.cut(betweenNodes((from, to) -> host.equals(isOutbound ? from : to)))));
+    }
+
+    /** Cuts a region off, or only from one other. */
+    Effect partitionRegion(Attempt attempt) {
+        String region = attempt.target().region();
+        String other = attempt.oneOf(cluster.regions());
+        if (other.equals(region)) {
+            announce(attempt, "region " + region + " is cut off", region);
+            return lastUntil(attempt, isolate(host -> host.region().equals(region)));
+        }
+        announce(attempt, "regions " + region + " and " + other + " cannot reach each other", region, other);
+        return lastUntil(attempt, add(LinkFault.cut(between(region, other).or(between(other, region)))));
+    }
+
+    private static BiPredicate<Host, Host> between(String source, String destination) {
+        return (from, to) -> from.region().equals(source) && to.region().equals(destination);
+    }
+
+    Effect slowDownLink(Attempt attempt) {
+        String region = attempt.target().region();
+        String other = attempt.oneOf(cluster.regions());
+        Duration delay = Duration.ofMillis(attempt.oneOf(List.of(100, 400, 1_200, 4_000)));
+        boolean isPartial = attempt.random().nextBoolean();
+        announce(
+                attempt,
+                "%s connections from %s to %s take %d ms longer"
+                        .formatted(isPartial ? "some" : "all", region, other, delay.toMillis()),
+                region,
+                other);
+        return lastUntil(attempt, add(new LinkFault(between(region, other), delay, isPartial)));
+    }
+
+    /** Mostly the log of the database's group or of its move's target, and mostly in all regions without voters. */
+    Effect holdBackLog(Attempt attempt) {
+        Topology topology = cluster.topology().orElse(null);
+        if (topology == null) {
+            return Effect.NONE;
+        }
+        List<Group> groups = new ArrayList<>(List.of(attempt.oneOf(topology.groups())));
+        Stream.concat(
+                        cluster.mainGroupOf(attempt.database().name()).stream(),
+                        topology.move().map(MoveRecord::getTarget).stream())
+                .flatMap(name -> topology.findGroup(GroupId.parse(name)).stream())
+                .forEach(group -> groups.addAll(List.of(group, group)));
+        Group group = attempt.oneOf(groups);
+        String spared = attempt.random().nextInt(4) == 0 ? attempt.oneOf(cluster.regions()) : "";
+        List<Machine> lagging = cluster.serving().stream()
+                .filter(node ->
+                        group.isOn(new NodeId(node.name())) && !node.region().equals(spared))
+                .filter(node -> group.voters().stream()
+                        .noneMatch(voter -> topology.node(voter).region().name().equals(node.region())))
+                .toList();
+        announce(attempt, lagging + " get no entries of group " + group.id());
+        Duration time = Duration.ofMillis(attempt.step().millis());
+        for (Machine node : lagging) {
+            Store store = node.node().orElseThrow().serving().store();
+            scheduler.spawn(
+                    node.process().orElseThrow(),
+                    "fault",
+                    () -> store.replica(group.id().toString())
+                            .ifPresent(replica -> replica.members().freezeLog(time)));
+        }
+        return lagging.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
+    }
+
+    Effect skewClock(Attempt attempt) {
+        Machine node = attempt.target();
+        int millis = attempt.oneOf(List.of(200, 1_000, 30_000, 3_600_000)) * attempt.oneOf(List.of(1, -1));
+        announce(attempt, "the clock of " + node + " is " + millis + " ms ahead");
+        node.setClockAhead(Duration.ofMillis(millis));
+        return lastUntil(attempt, () -> node.setClockAhead(Duration.ZERO));
+    }
+
+    Effect stall(Attempt attempt) {
+        Machine node = attempt.target();
+        SimulatedProcess process = node.process().orElse(null);
+        if (process == null) {
+            return Effect.NONE;
+        }
+        Duration time = Duration.ofMillis(attempt.step().millis());
+        if (attempt.random().nextBoolean()) {
+            announce(attempt, node + " stalls", node.region());
+            scheduler.pause(process, time);
+        } else {
+            announce(attempt, "a thread of " + node + " stalls", node.region());
+            process.stallOneThread(time);
+        }
+        return lastUntil(attempt, () -> {});
+    }
+
+    Effect slowDownSyncs(Attempt attempt) {
+        Machine node = attempt.target();
+        Duration delay = Duration.ofMillis(attempt.oneOf(List.of(30, 200, 1_000, 4_000)));
+        announce(attempt, "each sync of " + node + " takes " + delay.toMillis() + " ms", node.region());
+        node.disk().slowDownSyncs(delay);
+        return lastUntil(attempt, () -> node.disk().slowDownSyncs(Duration.ZERO));
+    }
+
+    Effect failSyncs(Attempt attempt) {
+        Disk disk = attempt.target().disk();
+        int before = disk.failedSyncs();
+        // Its replicas may stay stopped afterwards, so it is not confined to its time.
+        announce(
+                attempt,
+                "the syncs of " + attempt.target() + " fail",
+                attempt.target().region());
+        disk.failSyncs(true);
+        var _ = lastUntil(attempt, () -> disk.failSyncs(false));
+        return disk.failedSyncs() > before ? Effect.DONE : Effect.NONE;
+    }
+}

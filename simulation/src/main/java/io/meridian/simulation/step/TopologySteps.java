@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.step;
+
+import io.meridian.metadata.Group;
+import io.meridian.metadata.Topology;
+import io.meridian.simulation.check.Activities;
+import io.meridian.simulation.check.Activities.Effect;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.cluster.Signals;
+import io.meridian.simulation.operator.Admin;
+import io.meridian.simulation.plan.Action;
+import io.meridian.simulation.plan.Trigger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The operator's moves and changes of members. */
+final class TopologySteps {
+    /** After this, the operator interrupts the command, and the change continues by itself. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private final Cluster cluster;
+    private final Admin admin;
+    private final Signals signals;
+    private final Activities activities;
+
+    TopologySteps(Cluster cluster, Admin admin, Signals signals, Activities activities) {
+        this.cluster = cluster;
+        this.admin = admin;
+        this.signals = signals;
+        this.activities = activities;
+    }
+
+    private Effect run(Attempt attempt, String command) {
+        return admin.run(attempt.node(), command, PATIENCE).effect();
+    }
+
+    private Stream<Group> groups() {
+        return cluster.topology().stream().flatMap(topology -> topology.groups().stream());
+    }
+
+    /** Another group than the database's main one, and not one that was added for a placement. */
+    private Optional<String> destination(Attempt attempt) {
+        return cluster.mainGroupOf(attempt.database().name())
+                .flatMap(main ->
+                        attempt.anyOf(groups().filter(group -> !group.tenancy().getIsOnDemand())
+                                .map(group -> group.id().toString())
+                                .filter(group -> !group.equals(main))));
+    }
+
+    private Optional<String> moveCommand(Attempt attempt) {
+        return destination(attempt)
+                .map(to -> "move-database name=" + attempt.database().name() + " to=" + to);
+    }
+
+    Effect move(Attempt attempt) {
+        return moveCommand(attempt).map(command -> run(attempt, command)).orElse(Effect.NONE);
+    }
+
+    Effect placePrefix(Attempt attempt) {
+        return destination(attempt)
+                .map(to -> run(
+                        attempt,
+                        "place-prefix name=" + attempt.database().name() + " prefix=" + Database.PREFIX + " to=" + to))
+                .orElse(Effect.NONE);
+    }
+
+    Effect cancelMove(Attempt attempt) {
+        if (cluster.topology().flatMap(Topology::move).isEmpty()) {
+            Effect begun = moveCommand(attempt)
+                    .map(command ->
+                            admin.run(attempt.node(), command, Duration.ZERO).effect())
+                    .orElse(Effect.NONE);
+            if (begun != Effect.DONE) {
+                return begun;
+            }
+            var _ = signals.await(
+                    attempt.oneOf(List.of(Trigger.KEYS_ARRIVING, Trigger.SOURCE_LEFT)), 1, Duration.ofSeconds(2));
+        }
+        return run(attempt, "cancel-move");
+    }
+
+    Effect switchOver(Attempt attempt) {
+        Optional<String> main = cluster.mainGroupOf(attempt.database().name());
+        boolean isOfDatabase = attempt.random().nextBoolean();
+        return attempt.anyOf(groups().filter(group ->
+                        !isOfDatabase || main.equals(Optional.of(group.id().toString()))))
+                .flatMap(group -> attempt.anyOf(cluster.regions().stream()
+                                .filter(region -> !region.equals(group.home().name())))
+                        .map(region -> run(attempt, "switchover group=" + group.id() + " to=" + region)))
+                .orElse(Effect.NONE);
+    }
+
+    Effect changeMembers(Attempt attempt) {
+        Machine node = attempt.target();
+        List<Machine> neighbours = cluster.machinesOf(node.region()).stream()
+                .filter(cluster::isMember)
+                .toList();
+        return switch (attempt.random().nextInt(neighbours.size() > 1 ? 8 : 4)) {
+            case 0, 1 -> addNode(attempt, node.region(), attempt.random().nextBoolean());
+            case 2 -> spreadVoters(attempt);
+            case 3 -> run(attempt, "add-group region=" + node.region());
+            case 4, 5 -> removeNode(attempt, node);
+            case 6 -> run(attempt, "demote name=" + node);
+            default ->
+                run(attempt, "limit-replicas count=" + attempt.oneOf(List.of("3", "all")) + " region=" + node.region());
+        };
+    }
+
+    private Effect addNode(Attempt attempt, String region, boolean votes) {
+        Machine added = cluster.addMachine(region);
+        added.enable();
+        Admin.Reply reply = admin.run(
+                attempt.node(),
+                "add-node name=" + added + " region=" + region + " peer=" + added.peerAddress()
+                        + (votes ? " voter" : ""),
+                PATIENCE);
+        if (reply.effect() == Effect.REFUSED) {
+            added.disable();
+        }
+        return reply.effect();
+    }
+
+    private Effect removeNode(Attempt attempt, Machine node) {
+        // The runbook keeps a node that may have lost writes.
+        if (activities.hasHappened(Action.FAILOVER)) {
+            return Effect.NONE;
+        }
+        Admin.Reply reply = admin.run(attempt.node(), "remove-node name=" + node, PATIENCE);
+        if (reply.isDone()
+                && !activities.hasHappened(Action.FAILOVER)
+                && !activities.hasHappened(Action.RESTORE_CLUSTER)) {
+            node.disable();
+        }
+        return reply.effect();
+    }
+
+    /** One voter in each region. */
+    private Effect spreadVoters(Attempt attempt) {
+        String voters = cluster.regions().stream()
+                .flatMap(region ->
+                        attempt.anyOf(cluster.machinesOf(region).stream().filter(cluster::isMember)).stream())
+                .map(machine -> " voter=" + machine)
+                .collect(Collectors.joining());
+        return attempt.anyOf(groups())
+                .map(group -> run(attempt, "set-voters group=" + group.id() + voters))
+                .orElse(Effect.NONE);
+    }
+}

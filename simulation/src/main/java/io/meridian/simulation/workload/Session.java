@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.workload;
+
+import io.meridian.chaos.client.Answer;
+import io.meridian.chaos.history.Call;
+import io.meridian.chaos.history.Level;
+import io.meridian.chaos.history.Operation;
+import io.meridian.chaos.history.Outcome;
+import io.meridian.chaos.history.Place;
+import io.meridian.chaos.history.Recorder;
+import io.meridian.chaos.history.Result;
+import io.meridian.simulation.check.History;
+import io.meridian.simulation.check.Write;
+import io.meridian.simulation.client.RespClient;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.plan.Clients;
+import io.meridian.simulation.runtime.Scheduler;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** A Redis client's connection to one database at one node, which records its calls in the history. */
+final class Session implements AutoCloseable {
+    private final Scheduler scheduler;
+    private final History history;
+    private final Database database;
+    private final Machine node;
+    private final RespClient client;
+    private final int number;
+    private final Level level;
+    private Answer last = Answer.NIL;
+
+    Session(Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout)
+            throws ConnectException {
+        this.scheduler = cluster.scheduler();
+        this.history = history;
+        this.database = database;
+        this.node = node;
+        this.level = level;
+        this.number = history.nextSession();
+        this.client = new RespClient(cluster.network(), node.address(Machine.RESP_PORT), timeout);
+        if (call("AUTH", database.token()) instanceof Answer.Value) {
+            var _ = call("MERIDIAN", "CONSISTENCY", level.setting());
+        }
+    }
+
+    private Answer call(String... words) {
+        last = client.call(words);
+        return last;
+    }
+
+    /** Whether the last command has succeeded. */
+    boolean isHealthy() {
+        return last instanceof Answer.Value;
+    }
+
+    String lastError() {
+        return switch (last) {
+            case Answer.Refused(String error) -> error;
+            case Answer.Lost(String reason) -> reason;
+            case Answer.Nil _, Answer.Value _ -> "";
+        };
+    }
+
+    /** Appends a new value to a list, and returns it. */
+    String append(String key, boolean isScript) {
+        String value = history.nextValue();
+        Recorder.Pending pending = begin(new Call.Append(value), key, Level.LINEARIZABLE);
+        if (isScript) {
+            write(Clients.KEYS, key, value, "EVAL", "return redis.call('RPUSH', KEYS[1], ARGV[1])", "1", key, value);
+        } else {
+            write(Clients.KEYS, key, value, "RPUSH", key, value);
+        }
+        var _ = complete(pending, length -> new Result.Count((Long) length));
+        return value;
+    }
+
+    /** Appends a new value in a script that then exceeds its memory, and must be rolled back. */
+    void appendAndFail(String key) {
+        String value = history.nextValue();
+        String script = "redis.call('RPUSH', KEYS[1], ARGV[1]) return string.rep('x', 1e8)";
+        write(Clients.KEYS, key, value, "EVAL", script, "1", key, value);
+    }
+
+    /** Appends a new value to each list in one transaction. */
+    void appendToAll(List<String> keys) {
+        List<String> values = keys.stream().map(_ -> history.nextValue()).toList();
+        var _ = call("MULTI");
+        for (int i = 0; i < keys.size() && isHealthy(); i++) {
+            var _ = call("RPUSH", keys.get(i), values.get(i));
+        }
+        if (!isHealthy()) {
+            return;
+        }
+        long callNanos = scheduler.nowNanos();
+        List<Recorder.Pending> pending = IntStream.range(0, keys.size())
+                .mapToObj(i -> begin(new Call.Append(values.get(i)), keys.get(i), Level.LINEARIZABLE))
+                .toList();
+        var _ = call("EXEC");
+        for (int i = 0; i < keys.size(); i++) {
+            int position = i;
+            record(Clients.KEYS, keys.get(i), values.get(i), callNanos);
+            var _ = complete(pending.get(i), lengths -> new Result.Count((Long) ((List<?>) lengths).get(position)));
+        }
+        history.addTransaction(values);
+    }
+
+    /** Appends a new value to the topic, and returns it. */
+    String produce() {
+        String value = history.nextValue();
+        write(Clients.TOPICS, Database.TOPIC, value, "TOPIC.ADD", Database.TOPIC, value);
+        return value;
+    }
+
+    private void write(Clients kind, String key, String value, String... command) {
+        long callNanos = scheduler.nowNanos();
+        var _ = call(command);
+        record(kind, key, value, callNanos);
+    }
+
+    private void record(Clients kind, String key, String value, long callNanos) {
+        history.add(new Write(
+                database,
+                kind,
+                key,
+                value,
+                node.name(),
+                callNanos,
+                scheduler.nowNanos(),
+                RespClient.outcomeOf(last),
+                lastError()));
+    }
+
+    /** Waits until all other regions have the value, which this session has just written. */
+    void confirm(String value, int otherRegions) {
+        if (call("WAITAOF", "1", Integer.toString(otherRegions), "500") instanceof Answer.Value(List<?> counts)
+                && counts.getLast().equals((long) otherRegions)) {
+            history.confirm(value);
+        }
+    }
+
+    /** Reads a list without recording that; empty after an error. */
+    List<String> peek(String key) {
+        return call("LRANGE", key, "0", "-1") instanceof Answer.Value(List<?> values)
+                ? values.stream().map(String::valueOf).toList()
+                : List.of();
+    }
+
+    Operation read(String key) {
+        Recorder.Pending pending = begin(new Call.ReadList(), key, level);
+        var _ = call("LRANGE", key, "0", "-1");
+        return complete(
+                pending,
+                values -> new Result.Elements(
+                        ((List<?>) values).stream().map(String::valueOf).toList()));
+    }
+
+    private Recorder.Pending begin(Call call, String key, Level at) {
+        return history.recorder()
+                .begin(
+                        number,
+                        "s" + number,
+                        call,
+                        database.label() + "/" + key,
+                        new Place(node.region(), node.name()),
+                        at);
+    }
+
+    private Operation complete(Recorder.Pending pending, Function<Object, Result> result) {
+        if (last instanceof Answer.Value(Object reply)) {
+            return pending.ok(result.apply(reply), 0);
+        }
+        return RespClient.outcomeOf(last) == Outcome.FAIL ? pending.fail(lastError()) : pending.unknown(lastError());
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

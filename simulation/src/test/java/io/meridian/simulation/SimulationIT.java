@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.simulation.campaign.Failure;
+import io.meridian.simulation.campaign.Mutant;
+import io.meridian.simulation.campaign.Worker;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.plan.RandomPlans;
+import io.meridian.simulation.scenario.Report;
+import io.meridian.testkit.SourceTree;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Runs the simulator. Its failures are kept in {@code simulation/target/runs}. */
+class SimulationIT {
+    private static final Path MODULE = SourceTree.ROOT.resolve("simulation");
+    private static final List<Long> FIXED_SEEDS = List.of(1L, 3L);
+    private static final int SCHEDULES = 3;
+    private static final int MUTANT_SCHEDULES = 30;
+
+    /** Its bug shows on nearly every schedule. */
+    private static final String SHRUNK_MUTANT = "compacted-lost-writes";
+
+    private record Run(int status, String output) {}
+
+    private static Run simulate(String... arguments) {
+        StringWriter output = new StringWriter();
+        CommandLine line = SimulateCommand.commandLine();
+        int status = line.setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output, true))
+                .execute(arguments);
+        return new Run(status, output.toString());
+    }
+
+    private static Worker.Build build() throws IOException {
+        return Worker.Build.current(MODULE.resolve("target/jdk"));
+    }
+
+    private static long hashOfPassed(Worker worker, Plan plan) throws IOException {
+        Report report = worker.run(plan, false);
+        String explanation = report.hasPassed()
+                ? ""
+                : new Failure(plan, report).save(MODULE.resolve("target/runs/" + plan.seed()), "");
+        assertThat(explanation).isEmpty();
+        assertThat(report.acknowledgedWrites()).isPositive();
+        return report.hash();
+    }
+
+    /** The second JVM runs the batch backwards, so that no scenario may depend on those before it. */
+    @Test
+    void aFixedBatchPassesWithEqualHashesInTwoJvms() throws IOException {
+        List<List<Long>> hashes = new ArrayList<>();
+        for (List<Long> seeds : List.of(FIXED_SEEDS, FIXED_SEEDS.reversed())) {
+            hashes.add(new ArrayList<>());
+            try (Worker worker = new Worker(build())) {
+                for (long seed : seeds) {
+                    hashes.getLast().add(hashOfPassed(worker, RandomPlans.of(seed)));
+                }
+            }
+        }
+
+        assertThat(hashes.getFirst())
+                .doesNotHaveDuplicates()
+                .isEqualTo(hashes.getLast().reversed());
+    }
+
+    @Test
+    void badOptionsAndPlansAreRefusedBeforeAnythingRuns(@TempDir Path folder) throws IOException {
+        Path invalid = Files.writeString(folder.resolve("plan.json"), "{\"seed\": 1}");
+
+        assertThat(List.of(
+                        simulate(),
+                        simulate("--minutes", "0"),
+                        simulate("--minutes", "1", "--plan", invalid.toString()),
+                        simulate("--plan", invalid.toString()),
+                        simulate("--plan", folder.resolve("absent").toString()),
+                        simulate("--seed", "1", "--mutant", "absent")))
+                .allSatisfy(run -> {
+                    assertThat(run.status()).isEqualTo(2);
+                    assertThat(run.output()).isNotBlank().doesNotContain("running", "Exception");
+                });
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeThatOpensARealSocketFailsTheScenario(@TempDir Path folder) throws IOException {
+        Mutant opening = new Mutant(
+                "socket",
+                "",
+                List.of(new Mutant.Edit(
+                        "server/src/main/java/io/meridian/server/node/Node.java",
+                        "Node node = new Node(config, given);",
+                        """
+                        try (var _ = new java.net.ServerSocket(0, 1, java.net.InetAddress.getLoopbackAddress())) {
+                        } catch (IOException _) {}
+                        Node node = new Node(config, given);""")));
+
+        try (Worker worker = new Worker(opening.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
+            Report report = worker.run(RandomPlans.of(1), false);
+
+            assertThat(report.violated()).isEqualTo(Invariant.SIMULATOR);
+            assertThat(report.evidence()).contains("opens a real socket");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void thePlansOfFixedBugsPass() throws IOException {
+        try (Stream<Path> files = Files.list(MODULE.resolve("plans"));
+                Worker worker = new Worker(build())) {
+            List<Path> plans = files.sorted().toList();
+            assertThat(plans).isNotEmpty();
+            for (Path file : plans) {
+                System.out.println("plan " + file.getFileName());
+                Plan plan = Plan.parse(Files.readString(file));
+                for (int i = 0; i < SCHEDULES; i++) {
+                    var _ = hashOfPassed(worker, plan.withSeed(plan.seed() + i));
+                }
+            }
+        }
+    }
+
+    /** The freeze ends early if its node restarts. */
+    @Test
+    @Tag("long")
+    void aFailoverWhoseLogsAreNotFrozenIsCorrected(@TempDir Path folder) throws IOException {
+        Mutant unfrozen = new Mutant(
+                "unfrozen",
+                "",
+                List.of(new Mutant.Edit(
+                        "raft-store/src/main/java/io/meridian/store/membership/Members.java",
+                        "raft.freezeLog(duration);",
+                        "")));
+        Plan plan = Plan.parse(Files.readString(MODULE.resolve("plans/old-leader-extends-the-source-log.json")));
+
+        try (Worker worker = new Worker(unfrozen.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
+            boolean wasCorrected = false;
+            for (int i = 0; i < MUTANT_SCHEDULES && !wasCorrected; i++) {
+                Report report = worker.run(plan.withSeed(plan.seed() + i), true);
+                assertThat(report.evidence()).isEmpty();
+                wasCorrected =
+                        report.timeline().stream().anyMatch(line -> line.contains("until its failover is corrected"));
+            }
+            assertThat(wasCorrected).isTrue();
+        }
+    }
+
+    /** A run of this size cannot cover all pairs. */
+    @Test
+    @Tag("long")
+    void aCampaignFromARandomSeedViolatesNothing() {
+        Run run = simulate("--scenarios", "150", "--no-shrink");
+
+        System.out.println(run.output());
+        assertThat(run.status()).isEqualTo(3);
+        assertThat(run.output()).contains("150 scenarios", "no invariant was violated", "never overlapped");
+    }
+
+    @Test
+    @Tag("long")
+    void eachMutantWithAPlanIsDetectedByIt() throws IOException {
+        Path mutants = MODULE.resolve("mutants");
+        List<String> names = Mutant.namesIn(mutants).stream()
+                .filter(name -> Files.exists(mutants.resolve(name + ".json")))
+                .toList();
+        assertThat(names).isNotEmpty();
+
+        for (String name : names) {
+            Plan plan = Plan.parse(Files.readString(mutants.resolve(name + ".json")));
+            Worker.Build build = Mutant.read(mutants, name)
+                    .compile(build(), SourceTree.ROOT, MODULE.resolve("target/mutants/" + name));
+            try (Worker worker = new Worker(build)) {
+                Report report = worker.run(plan, false);
+                // A change to the code changes the schedule of a seed.
+                for (int i = 1; i < MUTANT_SCHEDULES && report.hasPassed(); i++) {
+                    report = worker.run(plan.withSeed(plan.seed() + i), false);
+                }
+                assertThat(report.violated()).as(name).isNotNull().isNotEqualTo(Invariant.SIMULATOR);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aFailureIsShrunkAndItsCommandReplaysIt(@TempDir Path out) throws IOException {
+        Path plan = MODULE.resolve("mutants/" + SHRUNK_MUTANT + ".json");
+
+        Run found = simulate("--plan", plan.toString(), "--mutant", SHRUNK_MUTANT, "--shrink", "--out", out.toString());
+
+        assertThat(found.status()).as(found.output()).isEqualTo(1);
+        String command = found.output()
+                .lines()
+                .filter(line -> line.startsWith("Replay:"))
+                .findFirst()
+                .orElseThrow();
+        String[] arguments = (command.replaceFirst(".* simulate ", "") + " --out " + out).split(" ", -1);
+        Path shrunk = Path.of(arguments[1]);
+        assertThat(Plan.parse(Files.readString(shrunk)).steps())
+                .hasSizeLessThan(Plan.parse(Files.readString(plan)).steps().size());
+        assertThat(shrunk.resolveSibling("timeline.txt")).isNotEmptyFile();
+        String evidence = Files.readString(shrunk.resolveSibling("report.txt")).replaceFirst("(?s)Plan:.*", "");
+        assertThat(simulate(arguments).output()).contains(evidence);
+    }
+}
