@@ -16,24 +16,27 @@
   </licenses>
 
   <modules>
+    <module>testkit</module>
     <module>proto</module>
-    <module>lua</module>
-    <module>engine</module>
-    <module>metadata</module>
+    <module>core/lua</module>
+    <module>core/engine</module>
+    <module>core/metadata</module>
     <module>raft-store</module>
     <module>geo-router</module>
-    <module>http</module>
-    <module>console</module>
+    <module>core/http</module>
+    <module>control-plane/console</module>
     <module>resp-frontend</module>
     <module>rest-frontend</module>
-    <module>graphql</module>
-    <module>edge</module>
-    <module>control</module>
-    <module>queue</module>
+    <module>services/graphql</module>
+    <module>services/edge</module>
+    <module>control-plane/control</module>
+    <module>services/queue</module>
     <module>kafka-frontend</module>
-    <module>management</module>
+    <module>control-plane/management</module>
     <module>server</module>
+    <module>integration-tests</module>
     <module>chaos-tests</module>
+    <module>simulation</module>
     <module>bench</module>
     <module>k8s</module>
   </modules>
@@ -517,7 +520,11 @@
               <includes>
                 <include>pom.xml</include>
                 <include>*/pom.xml</include>
+                <include>*/*/pom.xml</include>
               </includes>
+              <excludes>
+                <exclude>target/**</exclude>
+              </excludes>
               <sortPom>
                 <expandEmptyElements>false</expandEmptyElements>
                 <keepBlankLines>true</keepBlankLines>
@@ -631,19 +638,21 @@
         <groups>long | scaled</groups>
       </properties>
     </profile>
-    <!-- One part of the long suite, which build/dev runs after it has compiled everything. The phase test-compile then
-         only lets Maven find the modules' classes. Each part has its own files, so several can run at a time. -->
+    <!-- A run of tests that build/dev has compiled before. The phase test-compile then only lets Maven find the modules'
+         classes. Each run has its own files, so several can run at a time. -->
     <profile>
-      <id>long-part</id>
+      <id>compiled-tests</id>
       <activation>
         <property>
-          <name>long.part</name>
+          <name>test.run</name>
         </property>
       </activation>
       <properties>
         <protoc.skip>true</protoc.skip>
-        <long.reports>${project.build.directory}/long-${long.part}-reports</long.reports>
-        <tempDir>surefire-${long.part}</tempDir>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <exec.skip>true</exec.skip>
+        <tempDir>surefire-${test.run}</tempDir>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
@@ -669,23 +678,22 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
-                <reportsDirectory>${long.reports}</reportsDirectory>
+                <reportsDirectory>${project.build.directory}/surefire-reports/${test.run}</reportsDirectory>
               </configuration>
             </plugin>
             <plugin>
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-failsafe-plugin</artifactId>
               <configuration>
-                <reportsDirectory>${long.reports}</reportsDirectory>
-                <summaryFile>${long.reports}/failsafe-summary.xml</summaryFile>
+                <reportsDirectory>${project.build.directory}/failsafe-reports/${test.run}</reportsDirectory>
+                <summaryFile>${project.build.directory}/failsafe-reports/${test.run}/failsafe-summary.xml</summaryFile>
               </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
       </build>
     </profile>
-    <!-- Error Prone takes three quarters of the compile time. build/dev therefore builds with no-lint, and runs the checks
-         with the profile lint, in other directories, while the tests run. Without either profile a build includes the checks. -->
+    <!-- Error Prone takes three quarters of the compile time, so a build that only runs the program leaves it out. -->
     <profile>
       <id>no-lint</id>
       <properties>
@@ -693,12 +701,6 @@
         <error.prone>-nowarn</error.prone>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
-    </profile>
-    <profile>
-      <id>lint</id>
-      <build>
-        <directory>${project.basedir}/target/lint</directory>
-      </build>
     </profile>
     <!-- Enabled only where needed, because it warns about every module that is built in parallel. -->
     <profile>
@@ -746,6 +748,7 @@
               <java>
                 <includes>
                   <include>*/src/*/java/**/*.java</include>
+                  <include>*/*/src/*/java/**/*.java</include>
                 </includes>
                 <licenseHeader>
                   <content>// SPDX-License-Identifier: Apache-2.0</content>
@@ -789,6 +792,7 @@
               <java>
                 <includes>
                   <include>*/src/*/java/**/*.java</include>
+                  <include>*/*/src/*/java/**/*.java</include>
                 </includes>
                 <licenseHeader>
                   <content>// SPDX-License-Identifier: Apache-2.0</content>
@@ -880,7 +884,7 @@
                       <arg value="--skip-reflowing-long-strings"/>
                       <arg value="--dry-run"/>
                       <arg value="--set-exit-if-changed"/>
-                      <fileset dir="${project.basedir}" includes="*/src/*/java/**/*.java"/>
+                      <fileset dir="${project.basedir}" includes="*/src/*/java/**/*.java,*/*/src/*/java/**/*.java"/>
                     </apply>
                     <fail message="These files are not formatted: run 'mvn -N initialize spotless:apply'.">
                       <condition>

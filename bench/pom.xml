@@ -71,6 +71,11 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-testkit</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -128,26 +133,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- In a parallel build, makes this module wait for the distribution that its tests start. -->
-    <profile>
-      <id>side-by-side</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.meridian</groupId>
-          <artifactId>meridian-server</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

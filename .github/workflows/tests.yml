@@ -28,7 +28,7 @@ jobs:
         # The parts of the long suite, as in build/dev; TestCommandTest compares the two lists. The short suite has none.
         part: >-
           ${{ fromJSON((inputs.suite == 'long' || github.event_name == 'schedule')
-          && '["store", "demo", "cluster", "kafka", "services", "tools", "console", "drills", "upgrade", "chaos-modes", "chaos", "core"]'
+          && '["store", "demo", "cluster", "kafka", "services", "tools", "console", "drills", "upgrade", "chaos-modes", "chaos", "simulation", "core"]'
           || '[""]') }}
     env:
       PART: ${{ matrix.part }}
@@ -39,7 +39,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           # The upgrade test builds the last release from the history.
-          fetch-depth: ${{ matrix.part != 'drills' && '1' || '0' }}
+          fetch-depth: ${{ matrix.part != 'upgrade' && '1' || '0' }}
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -81,13 +81,14 @@ jobs:
         with:
           name: reports-${{ matrix.part || env.SUITE }}
           path: |
-            target/lint.log
-            target/long-*.log
+            target/*.log
             */target/*-reports
-            console/target/npm.log
-            console/target/playwright
-            console/target/demo/output.log
-            console/target/demo/data/demo.log
+            */*/target/*-reports
+            control-plane/console/target/npm.log
+            control-plane/console/target/playwright
+            control-plane/console/target/demo/output.log
+            control-plane/console/target/demo/data/demo.log
+            simulation/target/runs
             chaos-tests/target/chaos/*/*.log
             chaos-tests/target/chaos/*/report.txt
             chaos-tests/target/chaos/*/*.jsonl

@@ -9,7 +9,7 @@ export const HOST = "127.0.0.1";
 const REQUEST_TIMEOUT_MILLIS = 120_000;
 
 /** Loads a package from those of the server's tests. */
-export const load = createRequire(new URL("../../../../server/src/test/js/package.json", import.meta.url));
+export const load = createRequire(new URL("../../../../integration-tests/src/test/js/package.json", import.meta.url));
 
 /** Runs each input line, a JSON array of a name and an argument, and answers with one line. Exits when the input closes. */
 export async function answerCommands(commands) {

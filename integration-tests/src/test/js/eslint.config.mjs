@@ -8,11 +8,11 @@ export default [
     ignores: [
       "**/target/",
       // It has its own configuration.
-      "console/",
+      "control-plane/console/",
       // These predate the lint.
       "examples/{analytics,edge-limit,feature-flags,guest-book,leaderboard,sessions}/",
       "k8s/src/test/js/validate.mjs",
-      "server/src/test/js/{any-node,bullmq,checks,cluster,ioredis,node-redis,upstash,upstash-kin}.mjs",
+      "integration-tests/src/test/js/{any-node,bullmq,checks,cluster,ioredis,node-redis,upstash,upstash-kin}.mjs",
     ],
   },
   js.configs.recommended,

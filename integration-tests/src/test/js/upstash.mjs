@@ -6,7 +6,7 @@ import { Redis, errors } from "@upstash/redis";
 import { Redis as LateRedis } from "upstash-late";
 import { check, run, setting } from "./checks.mjs";
 
-const TURNS = 100;
+const TURNS = Number(process.env.TURNS ?? 100);
 const open = (more) => new Redis({ url: setting("FAR_URL"), token: setting("TOKEN"), enableTelemetry: false, ...more });
 const home = open({ url: setting("HOME_URL") });
 const pipelining = open({ enableAutoPipelining: true });

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Debian's python3-redis at work on a node. PORT, TOKEN."""
+"""Debian's python3-redis at work on a node. PORT, TOKEN, PIPELINE (the commands in a long pipeline)."""
 
 import os
 import threading
@@ -83,22 +83,24 @@ def pipelines(r):
 
 def pipelines_longer_than_any_buffer(r):
     """redis-py writes all of a pipeline before it reads the first reply."""
+    count = int(os.environ["PIPELINE"])
     r.set("v", "v" * 100)
     with r.pipeline(transaction=False) as p:
-        for _ in range(250_000):
+        for _ in range(count):
             p.get("v")
-        assert p.execute() == [b"v" * 100] * 250_000
+        assert p.execute() == [b"v" * 100] * count
     large = b"l" * 9_000_000
     r.set("large", large)
     with r.pipeline(transaction=False) as p:
         assert p.get("large").set("other", large).strlen("other").execute() == [large, True, len(large)]
     r.delete("large", "other")
     # Without the option it is a transaction.
+    count = count * 4 // 5
     with r.pipeline() as p:
-        for i in range(200_000):
+        for i in range(count):
             p.set(f"k{i % 1000}", i)
-        assert p.execute() == [True] * 200_000
-    assert r.get("k999") == b"199999"
+        assert p.execute() == [True] * count
+    assert r.get("k999") == str(count - 1).encode()
 
 
 def watches(r):

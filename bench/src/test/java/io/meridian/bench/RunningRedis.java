@@ -4,6 +4,7 @@ package io.meridian.bench;
 import io.meridian.bench.client.Target;
 import io.meridian.bench.system.Folders;
 import io.meridian.bench.system.RedisServer;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,8 @@ public final class RunningRedis implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
-        Needs.program("redis-server");
-        Needs.program("redis-benchmark");
+        Program.require("redis-server", "apt install redis-server");
+        Program.require("redis-benchmark", "apt install redis-tools");
         folder = Files.createTempDirectory("redis-");
         server = RedisServer.start("redis-server", List.of(), "everysec", folder);
     }

@@ -2,7 +2,6 @@
 package io.meridian.chaos;
 
 import io.meridian.chaos.check.Verdict;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.edge.Edges;
 import io.meridian.chaos.fault.AdminWorkload;
@@ -20,7 +19,10 @@ import io.meridian.chaos.topics.KafkaClients;
 import io.meridian.chaos.topics.TopicWorkload;
 import io.meridian.chaos.workload.Connector;
 import io.meridian.chaos.workload.Workload;
+import io.meridian.testkit.Await;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +63,7 @@ public final class ChaosScenario {
     private static final boolean CI = "true".equals(System.getenv("CI"));
     private static final Duration BASELINE_DURATION = Duration.ofSeconds(3);
     private static final int BASELINE_ATTEMPTS = 10;
+    private static final int OVERLOAD_PER_PROCESSOR = 2;
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
@@ -183,7 +186,7 @@ public final class ChaosScenario {
             log("healed");
             long healed = System.nanoTime();
             int before = recorder.acknowledged();
-            boolean recovered = Await.until(
+            boolean recovered = Await.holdsWithin(
                     RECOVERY_TIMEOUT,
                     () -> recorder.acknowledged() - before >= OPERATIONS_AFTER_HEALING || recorder.isFull());
             verdicts.put(
@@ -196,7 +199,7 @@ public final class ChaosScenario {
             Duration available = Coverage.availableTime(settings.faultDuration(), faults.injected());
             if (available.compareTo(Coverage.LEADER_KILL_REQUIRED_AFTER) < 0) {
                 // On a busy machine, a run this short may not have seen every kind of operation yet.
-                var _ = Await.until(
+                var _ = Await.holdsWithin(
                         RECOVERY_TIMEOUT,
                         () -> !Coverage.check(
                                         settings.faultDuration(),
@@ -269,14 +272,15 @@ public final class ChaosScenario {
     private Verdict checkBaseline() {
         for (int tries = 1; ; tries++) {
             long startNanos = System.nanoTime();
-            Await.until(BASELINE_DURATION, () -> !cluster.unexpectedExits().isEmpty());
+            Await.holdsWithin(
+                    BASELINE_DURATION, () -> !cluster.unexpectedExits().isEmpty());
             List<Operation> operations = completedOperations().stream()
                     .filter(operation -> operation.returnNanos() - startNanos >= 0)
                     .toList();
             List<Operation> failed = operations.stream()
                     .filter(operation -> !operation.isOk() && !isExpectedFailure(operation))
                     .toList();
-            boolean isBusy = operations.isEmpty() || areDueToTimeouts(failed);
+            boolean isBusy = operations.isEmpty() || areDueToTimeouts(failed, isOverloaded());
             if (isBusy && tries < BASELINE_ATTEMPTS) {
                 log("the machine is busy: " + failed.size() + " of " + operations.size() + " operations timed out");
                 continue;
@@ -296,17 +300,23 @@ public final class ChaosScenario {
     }
 
     /** Whether timeouts explain all these failures. A timeout also fails its client's other pipelined operations. */
-    static boolean areDueToTimeouts(List<Operation> failed) {
+    static boolean areDueToTimeouts(List<Operation> failed, boolean isOverloaded) {
         Set<Integer> slowClients = failed.stream()
                 .filter(ChaosScenario::isTimeout)
                 .map(Operation::process)
                 .collect(Collectors.toSet());
-        // While clients time out, a node may also give up waiting for the leader.
-        // On its own, that means a lost leader.
-        return !slowClients.isEmpty()
+        // While clients time out or threads queue for the processors, a node may also give up waiting for the leader.
+        // Otherwise that means a lost leader.
+        return !failed.isEmpty()
+                && (isOverloaded || !slowClients.isEmpty())
                 && failed.stream()
                         .allMatch(operation -> slowClients.contains(operation.process())
                                 || operation.describe().contains("answered in time"));
+    }
+
+    private static boolean isOverloaded() {
+        OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+        return system.getSystemLoadAverage() > OVERLOAD_PER_PROCESSOR * system.getAvailableProcessors();
     }
 
     /** Whether the operation merely timed out, at the client or at the node that forwarded it. */

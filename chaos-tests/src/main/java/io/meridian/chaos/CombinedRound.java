@@ -9,7 +9,6 @@ import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.client.NodeCommands;
 import io.meridian.chaos.client.ReplicaView;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ClusterLayout;
 import io.meridian.chaos.cluster.Folders;
 import io.meridian.chaos.cluster.NodeConfiguration;
@@ -17,10 +16,11 @@ import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Operator;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.history.Level;
-import io.meridian.chaos.network.LinkSpeed;
 import io.meridian.chaos.network.Network;
 import io.meridian.chaos.network.Route;
 import io.meridian.chaos.workload.UniqueKeyWriters;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.LinkSpeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -146,7 +146,7 @@ final class CombinedRound {
                 random.nextBytes(padding);
                 keys.add(writers.write(connection, Base64.getEncoder().encodeToString(padding)));
             }
-            return Await.until(STEP_TIMEOUT, () -> writers.confirm(connection, keys, 1_000));
+            return Await.holdsWithin(STEP_TIMEOUT, () -> writers.confirm(connection, keys, 1_000));
         });
     }
 
@@ -172,20 +172,20 @@ final class CombinedRound {
         network.cut(survivorLinks);
         isPartitioned = true;
         if (plan.change() == Change.VOTERS) {
-            var _ = Await.until(
+            var _ = Await.holdsWithin(
                     SHORT_TIMEOUT, () -> operator.send(first, request).isDone());
         } else {
             log.accept(
-                    Await.until(STEP_TIMEOUT, this::hasSwitched)
+                    Await.holdsWithin(STEP_TIMEOUT, this::hasSwitched)
                             ? "the keys have switched"
                             : "the keys have not switched");
             // Gives the source time to delete its keys, if it is going to.
-            var _ = Await.until(SHORT_TIMEOUT, () -> hasNoKeysIn(first, layout.group()));
+            var _ = Await.holdsWithin(SHORT_TIMEOUT, () -> hasNoKeysIn(first, layout.group()));
         }
         if (plan.link() != Link.CUT) {
             long applied = applied(first, layout.group());
             heal(plan.link() == Link.SLOW ? SLOW : LinkSpeed.UNLIMITED);
-            var _ = Await.until(STEP_TIMEOUT, () -> applied(survivor, layout.group()) >= applied);
+            var _ = Await.holdsWithin(STEP_TIMEOUT, () -> applied(survivor, layout.group()) >= applied);
         }
     }
 
@@ -236,7 +236,7 @@ final class CombinedRound {
         operator.execute("fail-over?accept-loss&from=" + region + "&to=" + SURVIVOR, List.of(survivor));
         // While partitioned, the survivor may be unable to reach the home region of some keys.
         int before = writers.writesAt(survivor);
-        var _ = Await.until(SHORT_TIMEOUT, () -> writers.writesAt(survivor) >= before + WRITES_PER_STEP);
+        var _ = Await.holdsWithin(SHORT_TIMEOUT, () -> writers.writesAt(survivor) >= before + WRITES_PER_STEP);
         heal(LinkSpeed.UNLIMITED);
         awaitWritable(layout.without(lost));
         log.accept(region + " comes back");
@@ -325,7 +325,7 @@ final class CombinedRound {
     private Verdict check(Durability.Written written) {
         Set<String> readable = readable(survivor, written.acknowledged());
         AtomicReference<Verdict> verdict = new AtomicReference<>(new Verdict.Undecided("not checked"));
-        var _ = Await.until(STEP_TIMEOUT, () -> {
+        var _ = Await.holdsWithin(STEP_TIMEOUT, () -> {
             verdict.set(Durability.check(
                     written, readable, inLostWrites(), plan.loss().isRegionLoss()));
             return !verdict.get().isBroken();
@@ -401,7 +401,7 @@ final class CombinedRound {
 
     private void awaitAt(String node, String what, Predicate<RespConnection> condition) {
         AtomicReference<String> error = new AtomicReference<>("none");
-        boolean holds = Await.until(TIMEOUT, () -> {
+        boolean holds = Await.holdsWithin(TIMEOUT, () -> {
             try (RespConnection connection = nodes.open(node)) {
                 return condition.test(connection);
             } catch (JedisException unavailable) {
@@ -416,7 +416,7 @@ final class CombinedRound {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        if (!Await.until(TIMEOUT, condition)) {
+        if (!Await.holdsWithin(TIMEOUT, condition)) {
             throw new RecoveryException("timed out after " + TIMEOUT + ": " + what);
         }
     }

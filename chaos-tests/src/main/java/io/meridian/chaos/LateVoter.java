@@ -4,10 +4,10 @@ package io.meridian.chaos;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.client.NodeCommands;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.cluster.Disks;
 import io.meridian.chaos.history.Level;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +51,7 @@ final class LateVoter {
             return new Verdict.Undecided("the first voters did not start within " + START_TIMEOUT);
         }
         boolean isWritten =
-                Await.until(TIMEOUT, () -> run(wiped, "SET", KEY, "yes").isPresent());
+                Await.holdsWithin(TIMEOUT, () -> run(wiped, "SET", KEY, "yes").isPresent());
         early.forEach(cluster::kill);
         disks.wipe(wiped);
         if (!isWritten) {
@@ -61,7 +61,7 @@ final class LateVoter {
             return new Verdict.Undecided("the last voters did not start within " + START_TIMEOUT);
         }
         AtomicReference<Object> keys = new AtomicReference<>("not answered");
-        boolean isRead = Await.until(TIMEOUT, () -> {
+        boolean isRead = Await.holdsWithin(TIMEOUT, () -> {
             Optional<Object> found = run(wiped, "EXISTS", KEY);
             found.ifPresent(keys::set);
             return found.isPresent();
@@ -75,7 +75,7 @@ final class LateVoter {
 
     private boolean startAndAwait(List<String> nodes) {
         nodes.forEach(cluster::start);
-        return Await.until(START_TIMEOUT, () -> nodes.stream().allMatch(this::answers));
+        return Await.holdsWithin(START_TIMEOUT, () -> nodes.stream().allMatch(this::answers));
     }
 
     /** Sends only PING: a node without a leader has not loaded its users yet, and blocks most commands. */

@@ -5,19 +5,19 @@ import io.meridian.chaos.check.RegionLoss;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.client.NodeCommands;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ClusterLayout;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Operator;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.history.Level;
-import io.meridian.chaos.network.Latency;
 import io.meridian.chaos.network.Network;
 import io.meridian.chaos.network.Route;
 import io.meridian.chaos.topics.KafkaClients;
 import io.meridian.chaos.topics.TopicWorkload;
 import io.meridian.chaos.topics.check.Failover;
 import io.meridian.chaos.workload.Appenders;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Latency;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -237,7 +237,7 @@ final class LostRegionScenario {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        if (!Await.until(TIMEOUT, condition)) {
+        if (!Await.holdsWithin(TIMEOUT, condition)) {
             throw new RecoveryException("timed out after " + TIMEOUT + ": " + what);
         }
     }

@@ -2,6 +2,7 @@
 package io.meridian.chaos;
 
 import io.meridian.chaos.cluster.Folders;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.FileSystem;
@@ -34,11 +35,10 @@ final class NextVersion {
     /**
      * Creates the next version's distribution.
      *
-     * @param root the source tree
-     * @param distribution the distribution built from that tree
+     * @param distribution the distribution built from the source tree
      * @param folder the destination, which must be empty or missing
      */
-    static void build(Path root, Path distribution, Path folder) throws IOException {
+    static void build(Path distribution, Path folder) throws IOException {
         for (String part : List.of("bin", "lib", "native")) {
             copy(distribution.resolve(part), folder.resolve(part));
         }
@@ -46,7 +46,7 @@ final class NextVersion {
         Path work = Files.createTempDirectory("next-version");
         try {
             Path classes = Files.createDirectory(work.resolve("classes"));
-            compile(sources(root, Files.createDirectory(work.resolve("sources"))), lib, classes);
+            compile(sources(Files.createDirectory(work.resolve("sources"))), lib, classes);
             // Each jar gets all patched classes, so that their order on the class path does not matter.
             for (String module : MODULES) {
                 Path jar = files(lib, file -> file.getFileName().toString().startsWith("meridian-" + module + "-"))
@@ -61,8 +61,8 @@ final class NextVersion {
     }
 
     /** Returns the sources to compile: the class with the new commands, and patched copies of the table's users. */
-    static List<Path> sources(Path root, Path changed) throws IOException {
-        Path next = files(root.resolve("engine/src/test/java"), file -> file.endsWith(CLASS + ".java"))
+    static List<Path> sources(Path changed) throws IOException {
+        Path next = files(SourceTree.module("engine").resolve("src/test/java"), file -> file.endsWith(CLASS + ".java"))
                 .getFirst();
         String nextTable = Files.readAllLines(next).stream()
                         .filter(line -> line.startsWith("package "))
@@ -74,7 +74,7 @@ final class NextVersion {
         List<Path> users = new ArrayList<>();
         for (String module : MODULES) {
             users.addAll(files(
-                    root.resolve(module + "/src/main/java"),
+                    SourceTree.module(module).resolve("src/main/java"),
                     file -> file.toString().endsWith(".java")));
         }
         for (Path source : users) {

@@ -7,8 +7,8 @@ import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.client.NodeCommands;
 import io.meridian.chaos.client.ReplicaView;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.Cluster;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +29,8 @@ record Nodes(Cluster cluster, List<String> members) {
     /** Waits until all nodes are ready. */
     Verdict awaitReady() {
         long startNanos = System.nanoTime();
-        var _ = Await.until(READY_TIMEOUT, () -> !cluster.unexpectedExits().isEmpty() || isReady());
+        var _ = Await.holdsWithin(
+                READY_TIMEOUT, () -> !cluster.unexpectedExits().isEmpty() || isReady());
         if (!cluster.unexpectedExits().isEmpty()) {
             return new Verdict.Broken("a node exited before all were ready");
         }
@@ -77,7 +78,7 @@ record Nodes(Cluster cluster, List<String> members) {
 
     /** A replaced voter may vote before its client ports are open. The digest check names a node that stays away. */
     void awaitReachable() {
-        var _ = Await.until(
+        var _ = Await.holdsWithin(
                 CATCH_UP_TIMEOUT,
                 () -> members.stream().noneMatch(node -> digestsOf(node).isEmpty()));
     }
@@ -86,7 +87,7 @@ record Nodes(Cluster cluster, List<String> members) {
     Verdict checkDigests() {
         List<ReplicaDigest> digests = new ArrayList<>();
         HashSet<String> nodes = new HashSet<>(members);
-        Await.until(CATCH_UP_TIMEOUT, () -> {
+        Await.holdsWithin(CATCH_UP_TIMEOUT, () -> {
             digests.clear();
             digests.addAll(digests());
             return Digests.areAtSameIndex(digests, nodes);

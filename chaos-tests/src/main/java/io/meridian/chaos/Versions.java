@@ -21,7 +21,7 @@ record Versions(Map<Build, Path> distributions, List<Path> temporary) implements
     static Versions make(Path folder) throws IOException {
         Path distribution = Distribution.folder();
         Path next = folder.resolve("next-version");
-        NextVersion.build(Distribution.root(), distribution, next);
+        NextVersion.build(distribution, next);
         return new Versions(Map.of(Build.THIS, distribution, Build.NEXT, next), List.of(next));
     }
 

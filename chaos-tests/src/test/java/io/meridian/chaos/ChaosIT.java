@@ -11,6 +11,7 @@ import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultTable;
 import io.meridian.chaos.queue.WorkflowHost;
+import io.meridian.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,7 @@ class ChaosIT {
     private final long seed = Long.getLong("seed", ThreadLocalRandom.current().nextLong(1, 1_000_000));
 
     @Test
+    @Tag("long")
     void processesSurviveALeaderCrashAPauseAndAPartition() throws Exception {
         Path launcher = launcher();
         Path out = out("processes-short");
@@ -132,7 +134,7 @@ class ChaosIT {
     }
 
     private static String image() throws IOException {
-        Prerequisites.docker();
+        Privileges.docker();
         try {
             return NodeImage.ensure(Distribution.root());
         } catch (DockerMissing e) {

@@ -33,11 +33,14 @@ class ChaosScenarioTest {
     }
 
     @Test
-    void aMissingLeaderIsExcusedOnlyBesideTimeouts() {
+    void aMissingLeaderIsExcusedOnlyBesideTimeoutsOrOverload() {
         Operation noLeader = failure(2, "CLUSTERDOWN no leader of group us/0 answered in time, nothing was applied");
 
-        assertThat(ChaosScenario.areDueToTimeouts(List.of(noLeader))).isFalse();
-        assertThat(ChaosScenario.areDueToTimeouts(List.of(noLeader, failure(1, "Read timed out"))))
+        assertThat(ChaosScenario.areDueToTimeouts(List.of(noLeader), false)).isFalse();
+        assertThat(ChaosScenario.areDueToTimeouts(List.of(noLeader), true)).isTrue();
+        assertThat(ChaosScenario.areDueToTimeouts(List.of(failure(2, "ERR internal error")), true))
+                .isFalse();
+        assertThat(ChaosScenario.areDueToTimeouts(List.of(noLeader, failure(1, "Read timed out")), false))
                 .isTrue();
     }
 
@@ -45,9 +48,9 @@ class ChaosScenarioTest {
     void aTimeoutDoesNotExcuseAnotherClientsError() {
         Operation timeout = failure(1, "Read timed out");
 
-        assertThat(ChaosScenario.areDueToTimeouts(List.of(timeout, failure(1, "Broken pipe"))))
+        assertThat(ChaosScenario.areDueToTimeouts(List.of(timeout, failure(1, "Broken pipe")), false))
                 .isTrue();
-        assertThat(ChaosScenario.areDueToTimeouts(List.of(timeout, failure(2, "ERR internal error"))))
+        assertThat(ChaosScenario.areDueToTimeouts(List.of(timeout, failure(2, "ERR internal error")), false))
                 .isFalse();
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.runbook.Drill;
 import io.meridian.chaos.runbook.Drills;
+import io.meridian.testkit.Prerequisites;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +22,7 @@ class DrillsIT {
     @TestFactory
     Stream<DynamicTest> clusterBehavesAsTheRunbooksDescribe() throws IOException {
         Path launcher = Prerequisites.found(Distribution.launcher(), "drills: no distribution in server/target");
-        Prerequisites.program("redis-cli");
+        Program.require("redis-cli", "apt install redis-tools");
         Path out = OutFolder.fresh(Path.of("target", "chaos"), "runbooks").toAbsolutePath();
 
         Report report = DrillScenario.run(Drills.of(Distribution.root()), launcher, Map.of(), out, System.out::println);

@@ -4,6 +4,7 @@ package io.meridian.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ final class EarlierVersionTest {
 
     @Test
     void theLastTagBeforeHeadOrAnyCommitIsBuiltByItsOwnLauncher() throws Exception {
-        Prerequisites.program("git");
+        Program.require("git", "apt install git");
         Files.writeString(Files.createDirectory(root.resolve("bin")).resolve("meridian"), LAUNCHER);
         shell("chmod +x bin/meridian; git init -q; git config user.name a; git config user.email a@example.com;"
                 + " for v in 1 2 3; do echo $v > version; git add .; git commit -qm $v; done; git tag v3");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.chaos.cluster.Devices;
 import io.meridian.chaos.cluster.Disks;
+import io.meridian.testkit.Prerequisites;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,12 +40,12 @@ class LivingClusterIT {
     @MethodSource("runs")
     void allChecksPass(String options) throws IOException {
         var _ = Prerequisites.found(Distribution.launcher(), "chaos " + options + ": no distribution in server/target");
-        Prerequisites.program("redis-cli");
+        Program.require("redis-cli", "apt install redis-tools");
         if (options.contains("--devices") && !Devices.areAvailable()) {
             Prerequisites.unsupported("chaos " + options + ": the kernel offers no loop devices to this user");
         }
         Path parent = Path.of("target", "chaos");
-        Prerequisites.disks(Disks.of(parent.resolve("probe"), List.of("disk"))).close();
+        Privileges.disks(Disks.of(parent.resolve("probe"), List.of("disk"))).close();
         Path out = OutFolder.fresh(parent, "living").toAbsolutePath();
 
         int status = ChaosMain.execute(Stream.concat(Stream.of(options.split(" ")), Stream.of("--out=" + out))

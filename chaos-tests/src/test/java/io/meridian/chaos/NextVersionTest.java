@@ -14,9 +14,7 @@ class NextVersionTest {
     /** Otherwise both builds would be identical, and no upgrade would be tested. */
     @Test
     void nextVersionUsesItsOwnCommandTable(@TempDir Path folder) throws IOException {
-        Path root = Path.of("..");
-
-        List<Path> sources = NextVersion.sources(root, folder);
+        List<Path> sources = NextVersion.sources(folder);
 
         assertThat(sources).hasSizeGreaterThan(1);
         for (Path source : sources.subList(1, sources.size())) {

@@ -8,11 +8,12 @@ import io.meridian.chaos.check.ReplicaDigest;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.client.NodeCommands;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.cluster.ClusterLayout;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.history.Level;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ class NineProcessesIT {
             cluster.start();
 
             for (String node : layout.nodes()) {
-                assertThat(Await.until(TIMEOUT, () -> isWritten(cluster, node)))
+                assertThat(Await.holdsWithin(TIMEOUT, () -> isWritten(cluster, node)))
                         .as("a write through " + node + "; " + cluster.unexpectedExits())
                         .isTrue();
             }
@@ -69,7 +70,7 @@ class NineProcessesIT {
             }
             List<ReplicaDigest> digests = new ArrayList<>();
             Set<String> nodes = Set.copyOf(layout.nodes());
-            assertThat(Await.until(TIMEOUT, () -> {
+            assertThat(Await.holdsWithin(TIMEOUT, () -> {
                         digests.clear();
                         for (String node : nodes) {
                             try (RespConnection connection = Redis.open(cluster, node, REPLY)) {

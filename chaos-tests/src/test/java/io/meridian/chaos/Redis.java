@@ -3,11 +3,10 @@ package io.meridian.chaos;
 
 import io.meridian.chaos.client.RespConnection;
 import io.meridian.chaos.cluster.Cluster;
+import io.meridian.testkit.Await;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Runs plain Redis as a stand-in for a node. */
@@ -21,7 +20,7 @@ public final class Redis {
 
     /** Waits until the node answers PING. */
     public static void awaitAnswer(Cluster cluster, String node) {
-        eventually(() -> answers(cluster, node), node + " answers");
+        Await.until(node + " answers", () -> answers(cluster, node));
     }
 
     /** Whether the node answers PING within half a second. */
@@ -35,16 +34,5 @@ public final class Redis {
 
     public static RespConnection open(Cluster cluster, String node, Duration timeout) {
         return RespConnection.open(cluster.resp(node), cluster.layout().token(), timeout);
-    }
-
-    /** Waits up to twenty seconds for the condition. */
-    public static void eventually(BooleanSupplier condition, String what) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within 20 s: " + what);
-            }
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
     }
 }

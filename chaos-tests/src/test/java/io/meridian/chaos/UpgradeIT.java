@@ -3,6 +3,7 @@ package io.meridian.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,27 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.LocalCluster;
+import io.meridian.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** A client that continuously appends to a list and reads its length back. Any error or wrong reply fails the test. */
-final class Appender implements AutoCloseable {
+public final class Appender implements AutoCloseable {
     private final AtomicBoolean isStopped = new AtomicBoolean();
     private final AtomicInteger written = new AtomicInteger();
     private final CompletableFuture<?> running;
 
-    Appender(LocalCluster cluster, String node, String key) {
+    public Appender(LocalCluster cluster, String node, String key) {
         this(() -> cluster.client(node), key);
     }
 
-    Appender(Supplier<Client> connection, String key) {
+    public Appender(Supplier<Client> connection, String key) {
         running = CompletableFuture.runAsync(
                 () -> {
                     try (Client client = connection.get()) {
@@ -31,6 +29,7 @@ final class Appender implements AutoCloseable {
                                     .isEqualTo(length);
                             written.incrementAndGet();
                             assertThat(client.run("LLEN " + key)).isEqualTo(length);
+                            Pace.pause();
                         }
                     }
                 },
@@ -38,14 +37,14 @@ final class Appender implements AutoCloseable {
     }
 
     /** Waits until several more writes are acknowledged. */
-    void awaitMore() {
+    public void awaitMore() {
         int before = written.get();
         Await.until("more writes are acknowledged", () -> running.isDone() || written.get() > before + 10);
         var _ = running.getNow(null);
     }
 
     /** Stops the client and returns the list's expected length. */
-    String finish() {
+    public String finish() {
         close();
         running.join();
         return written.toString();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.testing;
+package io.meridian.cluster;
 
 import com.sun.net.httpserver.HttpServer;
+import io.meridian.testkit.Await;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.trace.v1.Span;
 import java.io.IOException;

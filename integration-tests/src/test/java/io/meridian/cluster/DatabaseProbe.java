@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.testing;
+package io.meridian.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,10 +8,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
+import io.meridian.cluster.ManagementClient.Answer;
 import io.meridian.kafka.KafkaClients;
 import io.meridian.kafka.RawKafka;
 import io.meridian.kafka.SaslUser;
-import io.meridian.server.testing.ManagementClient.Answer;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

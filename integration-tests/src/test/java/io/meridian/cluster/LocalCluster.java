@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.testing;
+package io.meridian.cluster;
 
 import io.grpc.ManagedChannel;
 import io.meridian.engine.family.AllCommands;
@@ -7,7 +7,6 @@ import io.meridian.queue.destination.ProcessPorts;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.server.demo.FreePorts;
 import io.meridian.server.node.EventLoops;
 import io.meridian.server.node.Node;
 import io.meridian.server.node.Serving;
@@ -23,6 +22,10 @@ import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.peer.PeerSecret;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.peer.TransportThreads;
+import io.meridian.store.raft.Elections;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -76,7 +79,9 @@ public final class LocalCluster implements AutoCloseable {
     /** Starts all nodes and waits until each is serving. */
     public static LocalCluster start(ClusterPlan plan, Path folder) throws StartException {
         LocalCluster cluster = start(plan, folder, plan.nodes());
-        cluster.awaitServing();
+        try (Elections _ = Elections.campaignEarly(plan.nodes())) {
+            cluster.awaitServing();
+        }
         return cluster;
     }
 
@@ -98,11 +103,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void findPorts(String node) {
-        int port = FreePorts.next();
+        int port = Ports.next();
         peerPorts.put(node, port);
-        respPorts.put(node, FreePorts.next());
+        respPorts.put(node, Ports.next());
         if (plan.hasKafka()) {
-            kafkaPorts.put(node, FreePorts.next());
+            kafkaPorts.put(node, Ports.next());
         }
         addresses.put(node, "127.0.0.1", port);
     }
@@ -155,7 +160,10 @@ public final class LocalCluster implements AutoCloseable {
                                     peerThreads,
                                     loops,
                                     plan.nodes().size(),
-                                    () -> Instant.now().plus(clocksAhead.getOrDefault(name, Duration.ZERO))))));
+                                    new NodeClock(
+                                            System::nanoTime,
+                                            () -> Instant.now()
+                                                    .plus(clocksAhead.getOrDefault(name, Duration.ZERO)))))));
         } catch (ConfigException refused) {
             throw new IllegalStateException("the test configuration is invalid", refused);
         }
@@ -420,11 +428,11 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        List<Thread> closing = running.values().stream()
-                .map(node -> Thread.ofPlatform().start(node::close))
-                .toList();
-        running.clear();
-        try {
+        try (Elections _ = Elections.abandonTransfers(running.keySet())) {
+            List<Thread> closing = running.values().stream()
+                    .map(node -> Thread.ofPlatform().start(node::close))
+                    .toList();
+            running.clear();
             for (Thread thread : closing) {
                 thread.join();
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.testing;
+package io.meridian.cluster;
 
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.placement.Locations.Location;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
@@ -8,7 +9,7 @@ import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.PlacementRecord;
 import io.meridian.server.node.Serving;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.function.Consumer;
 

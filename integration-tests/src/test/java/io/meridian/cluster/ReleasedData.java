@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.node;
+package io.meridian.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.testing.differential.RespValue;
-import io.meridian.server.testing.Client;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -20,11 +19,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /** An unpacked fixture: data directories written by a release, and the replies that the release gave from them. */
-record ReleasedData(Path folder) {
+public record ReleasedData(Path folder) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    /** @param name the name of an archive in the resources, whose README describes how each was made */
-    static ReleasedData unpack(String name, Path folder) throws IOException {
+    /** Unpacks an archive of the resources, whose README describes how each was made. */
+    public static ReleasedData unpack(String name, Path folder) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(
                 Objects.requireNonNull(ReleasedData.class.getResourceAsStream("/released-data/" + name + ".zip")))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -39,7 +38,7 @@ record ReleasedData(Path folder) {
     }
 
     /** Asserts that a node gives all the recorded replies. */
-    void assertServedAt(SocketAddress address, String user) throws IOException {
+    public void assertServedAt(SocketAddress address, String user) throws IOException {
         JsonNode byToken =
                 new ObjectMapper().readTree(folder.resolve("expected.json").toFile());
         assertThat(byToken).isNotEmpty();

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.testing;
+package io.meridian.cluster;
 
-import io.meridian.server.demo.FreePorts;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assumptions;
+import java.util.List;
+import java.util.Map;
 
 /** A real S3 server (rclone) with one bucket in a folder. It verifies the signature of every request. */
 public final class S3Server implements AutoCloseable {
@@ -16,38 +20,29 @@ public final class S3Server implements AutoCloseable {
     public static final String ACCESS_KEY = "meridian";
     public static final String SECRET_KEY = "a-secret-of-s3";
 
-    private static final Path PROGRAM = Path.of("..", "target", "rclone", "bin", "rclone");
-
-    private final Process process;
+    private final ServerProcess process;
     private final int port;
 
-    private S3Server(Process process, int port) {
+    private S3Server(ServerProcess process, int port) {
         this.process = process;
         this.port = port;
     }
 
-    /** Starts the server. Skips the test if rclone is missing, even in CI, because not every machine can fetch it. */
+    /** Starts the server, and waits until it listens. */
     public static S3Server start(Path folder) throws IOException {
-        if (!Files.isExecutable(PROGRAM)) {
-            String missing = "LEFT OUT: backups in S3 (build/fetch rclone fetches a server)";
-            System.err.println(missing);
-            Assumptions.abort(missing);
-        }
+        Program rclone = Program.requireFetched("rclone", "rclone/bin/rclone");
         Path buckets = folder.resolve("buckets");
         Files.createDirectories(buckets.resolve(BUCKET));
-        int port = FreePorts.next();
-        Process process = new ProcessBuilder(
-                        PROGRAM.toString(),
-                        "serve",
-                        "s3",
-                        "--config=",
-                        "--addr=127.0.0.1:" + port,
-                        "--auth-key=" + ACCESS_KEY + "," + SECRET_KEY,
-                        buckets.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("rclone.log").toFile())
-                .start();
-        S3Server server = new S3Server(process, port);
+        int port = Ports.next();
+        List<String> command = List.of(
+                rclone.path().toString(),
+                "serve",
+                "s3",
+                "--config=",
+                "--addr=127.0.0.1:" + port,
+                "--auth-key=" + ACCESS_KEY + "," + SECRET_KEY,
+                buckets.toAbsolutePath().toString());
+        S3Server server = new S3Server(ServerProcess.start("rclone", command, Map.of(), folder), port);
         try {
             Await.until("the S3 server is listening", server::isListening);
             return server;
@@ -71,6 +66,6 @@ public final class S3Server implements AutoCloseable {
 
     @Override
     public void close() {
-        var _ = process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.testing;
+package io.meridian.cluster;
 
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.ManagedDatabases;
@@ -8,6 +8,7 @@ import io.meridian.control.common.ControlException.Kind;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.PlacementRecord;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-
-/** Tests of a mover's decisions. */
+/** Runs the examples of the manual. */
 @NullMarked
-package io.meridian.control.move;
+package io.meridian.docs;
 
 import org.jspecify.annotations.NullMarked;

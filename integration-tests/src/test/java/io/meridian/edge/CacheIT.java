@@ -3,16 +3,16 @@ package io.meridian.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.cluster.Tenants;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.common.EdgeGauge;
 import io.meridian.server.node.StartException;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
-import io.meridian.server.testing.RunningCluster;
-import io.meridian.server.testing.Tenants;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.Rest;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.common.EdgeGauge;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.edge.EdgeConfig;
 import io.meridian.server.edge.EdgeServer;
 import io.meridian.server.node.StartException;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.Rest;
+import io.meridian.testkit.Await;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;

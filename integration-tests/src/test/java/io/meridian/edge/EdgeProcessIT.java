@@ -3,12 +3,13 @@ package io.meridian.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.ServerProcess;
+import io.meridian.testkit.SourceTree;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -25,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starts edges as users do, through the distribution's launcher. */
 @Tag("long")
 final class EdgeProcessIT {
-    private static final String LAUNCHER =
-            Path.of("target", "meridian", "bin", "meridian").toAbsolutePath().toString();
+    private static final String LAUNCHER = SourceTree.LAUNCHER.toString();
     /** 128 plus the number of SIGTERM. */
     private static final int TERMINATED = 143;
 

@@ -5,12 +5,12 @@ import static io.meridian.edge.RespSteps.awaitHit;
 import static io.meridian.edge.RespSteps.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.edge.common.EdgeEvent;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

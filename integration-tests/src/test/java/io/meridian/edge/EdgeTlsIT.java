@@ -3,9 +3,9 @@ package io.meridian.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.server.tls.CertificateAuthority;
 import io.meridian.server.tls.Certificates;
 import java.io.BufferedReader;

@@ -2,7 +2,7 @@
 package io.meridian.edge;
 
 import io.meridian.server.demo.DelayingProxy;
-import io.meridian.server.demo.FreePorts;
+import io.meridian.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The network between an edge and one origin, which a test can delay, cut or break. */
 public final class OriginLink implements AutoCloseable {
-    private final int port = FreePorts.next();
+    private final int port = Ports.next();
     private final InetSocketAddress origin;
     private @Nullable DelayingProxy proxy;
     private volatile long oneWayNanos;

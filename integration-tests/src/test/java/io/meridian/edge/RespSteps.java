@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
+import io.meridian.cluster.Client;
+import io.meridian.testkit.Await;
 
 /** Steps that the tests of the RESP port share. */
 final class RespSteps {

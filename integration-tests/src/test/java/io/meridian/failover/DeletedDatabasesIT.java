@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.replay;
+package io.meridian.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.proto.DatabaseRecord;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

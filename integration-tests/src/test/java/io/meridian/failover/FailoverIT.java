@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Pace;
+import io.meridian.cluster.Rest;
 import io.meridian.store.state.ReplicaDigest;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what happens to writes and reads when nodes die or a region is down. */
 final class FailoverIT {
-    private static final int KILLS = 3;
+    private static final int KILLS = Suite.scaled(2, 3);
 
     @TempDir
     private Path folder;
@@ -37,6 +39,7 @@ final class FailoverIT {
      * <p>A request with an Idempotency-Key is repeated from the remote region and after each kill, and must apply once.
      */
     @Test
+    @Tag("scaled")
     void writesApplyExactlyOnceWhileLeadersDie() throws Exception {
         ClusterPlan plan =
                 new ClusterPlan(List.of("us", "eu"), 3, 10, "timeouts: {request: 40s}\nraft: {election: 600ms}\n");
@@ -107,6 +110,10 @@ final class FailoverIT {
                     assertThat(replies.get(1)).isEqualTo(String.valueOf(count + 1));
                     count++;
                     acknowledged.incrementAndGet();
+                    // Remote writers are paced by their round trips, and always have a write in flight at a kill.
+                    if (node.startsWith("us-")) {
+                        Pace.pause();
+                    }
                 }
                 return count;
             }
@@ -142,6 +149,7 @@ final class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void dataOfADownRegionIsStillReadableElsewhere() throws Exception {
         ClusterPlan plan = new ClusterPlan(List.of("us", "eu"), 1, 0, "timeouts: {request: 1500ms}\n");
         try (LocalCluster cluster = LocalCluster.start(plan, folder);

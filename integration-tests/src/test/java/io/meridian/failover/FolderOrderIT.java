@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.replay;
+package io.meridian.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;

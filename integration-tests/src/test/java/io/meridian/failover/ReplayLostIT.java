@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.replay;
+package io.meridian.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.script.ScriptCommands;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -111,6 +112,7 @@ final class ReplayLostIT {
 
     @Test
     @Order(2)
+    @Tag("long")
     void replayStopsWhenMemoryIsFull() {
         try (Client admin = cluster.client("eu-1")) {
             String piece = "x".repeat(100_000);

@@ -5,12 +5,12 @@ import static io.meridian.graphql.GraphqlClient.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Rest;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Rest;
+import io.meridian.cluster.RunningCluster;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

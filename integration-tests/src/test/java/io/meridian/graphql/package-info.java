@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of the GraphQL API against real nodes. */
+/** The GraphQL API. */
 @NullMarked
 package io.meridian.graphql;
 

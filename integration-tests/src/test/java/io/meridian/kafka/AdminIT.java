@@ -4,8 +4,8 @@ package io.meridian.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
+import io.meridian.cluster.Client;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

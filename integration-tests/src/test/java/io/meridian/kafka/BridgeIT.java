@@ -3,8 +3,8 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
+import io.meridian.cluster.Client;
+import io.meridian.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,15 +3,15 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.kafka.compaction.Compactor;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.meridian.kafka.fetch.OffsetLookup;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Program;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;

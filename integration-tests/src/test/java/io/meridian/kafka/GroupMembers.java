@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka;
 
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -12,7 +12,7 @@ import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.group.GroupCaller;
 import io.meridian.kafka.group.GroupRequests;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.kafka.GroupMembers.Member;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

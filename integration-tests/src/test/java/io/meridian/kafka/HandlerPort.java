@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka;
 
+import io.meridian.cluster.LocalCluster;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.wire.KafkaLimits;
 import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
-import io.meridian.server.testing.LocalCluster;
 import io.netty.bootstrap.ServerBootstrap;
 import java.io.IOException;
 import java.io.UncheckedIOException;

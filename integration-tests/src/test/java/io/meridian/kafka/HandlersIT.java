@@ -20,7 +20,7 @@ import io.meridian.kafka.fetch.FetchOptions;
 import io.meridian.kafka.fetch.FetchPosition;
 import io.meridian.kafka.wire.RequestCounts;
 import io.meridian.router.common.RouterErrors;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;

@@ -5,14 +5,14 @@ import static io.meridian.kafka.RelocatedTopic.assertValues;
 import static io.meridian.kafka.RelocatedTopic.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.queue.QueueClient;
 import io.meridian.queue.Receiver;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,11 +82,21 @@ final class IncompleteLostWritesIT {
 
             Path lost = LostFolder.incompleteIn(store).getFirst().path();
             try (Client client = cluster.client("ap-1")) {
+                // The snapshot includes the first write in the log, so the old group may have refused that one.
+                assertThat(operator.post("ap-1", "replay-lost?run=2").body()).contains("unknown-outcome");
+                assertThat(client.run("MGET early last")).isEqualTo("[(nil), (nil)]");
+                Await.until(
+                        "the second replay ends",
+                        () -> operator.post("ap-1", "replay-lost?run=3&include=unknown-outcome")
+                                        .statusCode()
+                                == 424);
                 Await.until(
                         "the rest is replayed",
                         () -> client.run("MGET early last").equals("[(nil), v]"));
             }
-            assertThat(operator.post("ap-1", "replay-lost?run=2").body()).doesNotContain("cannot be exported");
+            assertThat(operator.post("ap-1", "replay-lost?run=3&include=unknown-outcome")
+                            .body())
+                    .doesNotContain("cannot be exported");
             assertThat(Files.readString(lost.resolve("database-0-old-keys.rdb"), StandardCharsets.ISO_8859_1))
                     .startsWith("REDIS")
                     .contains("early", "last");

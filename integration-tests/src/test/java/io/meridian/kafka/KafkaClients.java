@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka;
 
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.testkit.Program;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka;
 
-import io.meridian.server.testing.Program;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.meridian.engine.Reply;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.stream.PartitionStreams;
 import io.meridian.router.common.Access;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

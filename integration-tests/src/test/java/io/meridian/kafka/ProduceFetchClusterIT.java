@@ -5,11 +5,11 @@ import static io.meridian.kafka.RawPartition.batchAt;
 import static io.meridian.kafka.RawPartition.offsetsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.kafka.fetch.OffsetLookup;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,7 +4,7 @@ package io.meridian.kafka;
 import static io.meridian.kafka.KafkaFixture.unique;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

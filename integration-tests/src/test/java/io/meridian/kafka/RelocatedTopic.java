@@ -3,8 +3,8 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.LocalCluster;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

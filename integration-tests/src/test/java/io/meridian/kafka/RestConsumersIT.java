@@ -5,9 +5,9 @@ import static io.meridian.kafka.KafkaFixture.NODE;
 import static io.meridian.kafka.KafkaFixture.unique;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;

@@ -5,7 +5,7 @@ import static io.meridian.kafka.KafkaFixture.NODE;
 import static io.meridian.kafka.KafkaFixture.unique;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;

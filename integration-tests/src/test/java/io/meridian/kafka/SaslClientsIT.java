@@ -4,10 +4,10 @@ package io.meridian.kafka;
 import static io.meridian.kafka.SaslUser.MECHANISMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.server.tls.CertificateAuthority;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

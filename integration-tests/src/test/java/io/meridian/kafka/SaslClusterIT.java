@@ -6,12 +6,12 @@ import static io.meridian.kafka.SaslUser.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
 import io.meridian.metadata.AccessToken;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
+import io.meridian.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

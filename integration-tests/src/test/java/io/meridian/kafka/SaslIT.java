@@ -8,14 +8,15 @@ import static io.meridian.kafka.SaslUser.SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.metadata.AccessToken;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Logins on the Kafka port, and what ends them. */
 class SaslIT {
+    private static final String COMMON_SALT = "bWVyaWRpYW4gc2NyYW0gMQ";
+
     @RegisterExtension
     final KafkaFixture kafka = new KafkaFixture();
 
@@ -184,7 +187,7 @@ class SaslIT {
 
         List<String> salts = names.stream().map(this::saltAndIterationsFor).toList();
 
-        assertThat(salts).doesNotHaveDuplicates().noneMatch(salt -> salt.contains("bWVyaWRpYW4gc2NyYW0gMQ"));
+        assertThat(salts).doesNotHaveDuplicates().noneMatch(salt -> salt.contains(COMMON_SALT));
         assertThat(names.stream().map(this::saltAndIterationsFor)).isEqualTo(salts);
         for (String password : List.of("first", "second")) {
             try (Admin admin =
@@ -200,6 +203,11 @@ class SaslIT {
         try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
             Supplier<List<String>> salts = () -> {
                 KafkaFixture.awaitTopics(cluster, "us-1");
+                // Until the node has loaded the database's users, it gives out the common salt.
+                Await.until(
+                        "the node knows the users",
+                        () -> !saltAndIterationsFor(KafkaClients.of(cluster, "us-1"), "nobody")
+                                .contains(COMMON_SALT));
                 return Stream.of("nobody", "default/default")
                         .map(name -> saltAndIterationsFor(KafkaClients.of(cluster, "us-1"), name))
                         .toList();

@@ -3,7 +3,7 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.cluster.Tenants.Tenant;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.admin.AdminOperations.ReadOverviews;
 import io.meridian.engine.topic.model.Partition;
-import io.meridian.server.testing.LocalCluster;
 import java.util.List;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;

@@ -5,10 +5,10 @@ import static io.meridian.kafka.SaslUser.SHA_256;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
+import io.meridian.testkit.Await;
 import java.util.List;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;

@@ -6,12 +6,12 @@ import static io.meridian.kafka.RawPartition.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.router.budget.TimeBudgets;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,7 @@ import static io.meridian.kafka.KafkaFixture.unique;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

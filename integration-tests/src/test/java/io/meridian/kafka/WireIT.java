@@ -3,9 +3,9 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
 import io.meridian.router.common.RequestBudget;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
+import io.meridian.testkit.Await;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of topics with real Kafka clients. Start reading at {@link io.meridian.kafka.KafkaFixture}. */
+/** Topics with real Kafka clients. Start reading at {@link io.meridian.kafka.KafkaFixture}. */
 @NullMarked
 package io.meridian.kafka;
 

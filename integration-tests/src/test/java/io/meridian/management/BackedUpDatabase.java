@@ -4,11 +4,11 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
 import io.meridian.store.backup.FolderTarget;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

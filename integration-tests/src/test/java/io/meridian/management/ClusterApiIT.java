@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
-import static io.meridian.server.testing.ManagementClient.pathOf;
-import static io.meridian.server.testing.ManagementClient.rest;
+import static io.meridian.cluster.ManagementClient.pathOf;
+import static io.meridian.cluster.ManagementClient.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

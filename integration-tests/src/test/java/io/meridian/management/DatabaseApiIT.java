@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
-import static io.meridian.server.testing.ManagementClient.idOf;
-import static io.meridian.server.testing.ManagementClient.pathOf;
-import static io.meridian.server.testing.ManagementClient.rest;
+import static io.meridian.cluster.ManagementClient.idOf;
+import static io.meridian.cluster.ManagementClient.pathOf;
+import static io.meridian.cluster.ManagementClient.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.server.CommandLines;
 import io.meridian.server.node.ExitCode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

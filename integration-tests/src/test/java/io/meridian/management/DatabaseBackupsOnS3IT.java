@@ -3,15 +3,15 @@ package io.meridian.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.S3Server;
 import io.meridian.control.backup.Targets;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.S3Server;
 import io.meridian.store.backup.Target;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

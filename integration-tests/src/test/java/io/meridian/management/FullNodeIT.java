@@ -4,11 +4,11 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.ManagementClient.Answer;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.ManagementClient.Answer;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,26 +4,31 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Operator;
 import io.meridian.control.operation.Operation.Request;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.replay.ReplayOperation;
 import io.meridian.control.replay.SurvivingHistory;
+import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.script.ScriptCommands;
 import io.meridian.proto.RestoreRecord;
+import io.meridian.router.Router;
 import io.meridian.server.node.Serving;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.store.lost.LostWrite;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +39,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Region us accepts writes that za misses, is failed over, and returns. Each test replays one database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
+@Tag("long")
 final class HeldWritesIT {
     private static final String PASSWORD = "p".repeat(40);
     private static final List<String> USERS = List.of("deleted", "reset", "limited", "kept");
@@ -68,6 +75,7 @@ final class HeldWritesIT {
     private BackedUpDatabase overtaken;
     private BackedUpDatabase unloaded;
     private BackedUpDatabase paired;
+    private BackedUpDatabase replayed;
 
     @BeforeAll
     void loseWrites(@TempDir Path folder) throws Exception {
@@ -87,6 +95,7 @@ final class HeldWritesIT {
                 List.of(restoredLater, restoredEarlier, rotated, twice, late, interrupted, imported, overtaken)) {
             one.run("us-1", "INCR n");
         }
+        replayAnIncrement();
         ordered.run("us-1", "RPUSH l a", "RPUSH l b", "RPUSH l c", "RPUSH l d");
         assertThat(unloaded.run("us-1", callOf(PUSH_A), callOf(PUSH_B), "RPUSH l c"))
                 .containsExactly("1", "2", "3");
@@ -128,6 +137,7 @@ final class HeldWritesIT {
         assertThat(restoredEarlier.run("us-1", "MERIDIAN IMPORT-BEGIN 6 FLUSH", "MERIDIAN IMPORT-END 6"))
                 .containsExactly("OK", "0");
         late = create("late");
+        replayed = create("replayed");
         interrupted = create("interrupted");
         imported = create("imported");
         ordered = create("ordered");
@@ -145,6 +155,20 @@ final class HeldWritesIT {
         granted = create("granted");
         assertThat(granted.run("us-1", "ACL SETUSER bob on", "SET last v", "WAITAOF 1 1 30000"))
                 .endsWith("[1, 1]");
+    }
+
+    /** As the replay after an earlier failover would. */
+    private void replayAnIncrement() throws Exception {
+        Router router = cluster.node("us-1").router();
+        Transaction increment = new Transaction(
+                List.of(),
+                List.of(new Transaction.Queued(0, Args.of("INCR", "n"))),
+                new Transaction.IdempotencyKey(Bytes.of(new byte[] {LostWrite.REPLAY_KEY_START, 1}), 0, 1 << 20));
+        router.newProposer()
+                .run(
+                        router.layouts().now(replayed.id()).main(),
+                        batch -> batch.transaction(replayed.id(), increment, false));
+        assertThat(replayed.run("us-1", "GET n")).containsExactly("1");
     }
 
     private BackedUpDatabase create(String label) {
@@ -351,7 +375,6 @@ final class HeldWritesIT {
 
     @Test
     void theGroupRefusesABatchThatAnImportHasOvertaken() {
-        Serving node = cluster.node("us-1");
         AtomicInteger checks = new AtomicInteger();
         // The second look at the restores is the node's last check before it sends the batch.
         IntFunction<Optional<RestoreRecord>> lastRestores = _ -> {
@@ -360,7 +383,29 @@ final class HeldWritesIT {
             }
             return Optional.empty();
         };
-        Request request = new Request(Map.of("run", List.of("1"), "database", List.of(overtaken.name())));
+        String outcome = replay(overtaken, lastRestores, InstantSource.system());
+
+        assertThat(overtaken.run("za-1", "GET n")).containsExactly("(nil)");
+        assertThat(outcome).contains("a write was refused", "an import has begun");
+        assertThat(incomplete(overtaken, "")).contains("other-restore");
+        assertThat(done(overtaken, "&include=other-restore")).contains("replayed 1 writes");
+    }
+
+    /** The first replay may have been repeated at the new home, which has forgotten its idempotency keys by then. */
+    @Test
+    void aLostReplayIsHeldBackOnceItCannotBeDeduplicated() {
+        assertThat(replay(
+                        replayed,
+                        _ -> Optional.empty(),
+                        InstantSource.offset(InstantSource.system(), Duration.ofHours(2))))
+                .contains("replayed-elsewhere", "replayed 0 writes");
+        assertThat(done(replayed, "")).contains("replayed 1 writes");
+    }
+
+    private String replay(
+            BackedUpDatabase database, IntFunction<Optional<RestoreRecord>> lastRestores, InstantSource clock) {
+        Serving node = cluster.node("us-1");
+        Request request = new Request(Map.of("run", List.of("1"), "database", List.of(database.name())));
         AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.inProgress(""));
         try (ReplayOperation replay = new ReplayOperation(
                 lost.resolve("../..").normalize(),
@@ -368,17 +413,12 @@ final class HeldWritesIT {
                 node.router().catalog(),
                 node.router(),
                 node.metadata().moves(),
-                new SurvivingHistory(
-                        node.catalog().groups(), node.catalog().records(), lastRestores, InstantSource.system()))) {
+                new SurvivingHistory(node.catalog().groups(), node.catalog().records(), lastRestores, clock))) {
             Await.until(
                     "the replay has ended",
                     () -> outcome.updateAndGet(_ -> replay.execute(request)).state() != Outcome.State.UNDER_WAY);
         }
-
-        assertThat(overtaken.run("za-1", "GET n")).containsExactly("(nil)");
-        assertThat(outcome.get().message()).contains("a write was refused", "an import has begun");
-        assertThat(incomplete(overtaken, "")).contains("other-restore");
-        assertThat(done(overtaken, "&include=other-restore")).contains("replayed 1 writes");
+        return outcome.get().message();
     }
 
     private String fileOf(BackedUpDatabase database, String suffix) throws IOException {

@@ -3,11 +3,11 @@ package io.meridian.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Tenants;
 import io.meridian.server.CommandLines;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Tenants;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -4,11 +4,11 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Operator;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Operator;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +42,7 @@ final class LostRegionBackupsIT {
     }
 
     @Test
+    @Tag("long")
     void aDeleteDoesNotTakeTheLastCopyWithIt() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(plan(), folder)) {
             BackedUpDatabase notes = create(cluster, "notes", "'primary_region':'eu'");

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
-import static io.meridian.server.testing.ManagementClient.idOf;
-import static io.meridian.server.testing.ManagementClient.pathOf;
-import static io.meridian.server.testing.ManagementClient.rest;
+import static io.meridian.cluster.ManagementClient.idOf;
+import static io.meridian.cluster.ManagementClient.pathOf;
+import static io.meridian.cluster.ManagementClient.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Operator;
 import io.meridian.server.CommandLines;
 import io.meridian.server.node.ExitCode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Program;
 import io.meridian.server.tls.CertificateAuthority;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -152,6 +153,37 @@ final class ManagementFaultsIT {
             assertThat(rest(database, "rest_token", "['PING']").status()).isEqualTo(401);
             assertThat(alice.get("/auditlogs").ok().findValuesAsText("action_string"))
                     .containsOnlyOnce("Delete Database");
+        }
+    }
+
+    /** Region us could otherwise take over without knowing of the move. */
+    @Test
+    void aRelocationWaitsWhileARegionIsDown() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("us", "eu", "ap"), 1, 0, "").with(ONE_ACCOUNT);
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+            JsonNode database = alice.post(
+                            "/v2/redis/database", "{'name':'nomad','primary_region':'ap','read_regions':['eu','us']}")
+                    .ok();
+            operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
+            cluster.stop("us-1");
+
+            alice.send("PATCH", pathOf(database), "{'primary_region':'eu'}").ok();
+
+            Await.until(
+                    "the doctor names the region",
+                    () -> operator.post("ap-1", "doctor")
+                            .body()
+                            .matches("(?s).*placement-pending[^\n]*do not respond: \\[us].*"));
+            cluster.start("us-1");
+            Await.until(
+                    "the move has ended",
+                    () -> alice.get(pathOf(database))
+                            .ok()
+                            .get("modifying_state")
+                            .asText()
+                            .isEmpty());
         }
     }
 

@@ -3,7 +3,7 @@ package io.meridian.management;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.meridian.server.testing.ManagementClient;
+import io.meridian.cluster.ManagementClient;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
-import static io.meridian.server.testing.ManagementClient.idOf;
-import static io.meridian.server.testing.ManagementClient.pathOf;
+import static io.meridian.cluster.ManagementClient.idOf;
+import static io.meridian.cluster.ManagementClient.pathOf;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.metadata.AccessToken;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.server.node.StartException;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;

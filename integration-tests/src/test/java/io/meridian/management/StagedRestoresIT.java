@@ -3,6 +3,10 @@ package io.meridian.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
@@ -12,12 +16,8 @@ import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.placement.Layout;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.server.CommandLines;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
 import io.meridian.store.sleep.SleepScheduler;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

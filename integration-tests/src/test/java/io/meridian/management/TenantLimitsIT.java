@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
-import static io.meridian.server.testing.ManagementClient.idOf;
-import static io.meridian.server.testing.ManagementClient.pathOf;
+import static io.meridian.cluster.ManagementClient.idOf;
+import static io.meridian.cluster.ManagementClient.pathOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.ManagementClient.Answer;
 import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.Group;
 import io.meridian.proto.BackupListRecord;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.ManagementClient.Answer;
+import io.meridian.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,13 +4,13 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ManagementClient;
 import io.meridian.kafka.KafkaClients;
 import io.meridian.kafka.KafkaFixture;
 import io.meridian.kafka.SaslUser;
 import io.meridian.server.CommandLines;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ManagementClient;
+import io.meridian.testkit.Await;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

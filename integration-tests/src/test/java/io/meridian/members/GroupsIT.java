@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Appender;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.control.backup.BackupReader;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
@@ -12,18 +17,16 @@ import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.node.Node;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.Replica;
 import io.meridian.store.backup.RestorePoint;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +36,7 @@ final class GroupsIT {
     private Path folder;
 
     @Test
+    @Tag("scaled")
     void votersAndLeadersAreBalancedOverTheAvailableNodes() throws Exception {
         ClusterPlan plan = ClusterPlan.oneRegion(3)
                 .withGroups(3)
@@ -122,7 +126,8 @@ final class GroupsIT {
                         config.backup(),
                         Optional.empty(),
                         (_, _, _) -> {},
-                        reader -> reader.restore(all, folder.resolve("restored"), true))
+                        reader -> reader.restore(all, folder.resolve("restored"), true),
+                        NodeClock.ofSystem())
                 .text();
     }
 }

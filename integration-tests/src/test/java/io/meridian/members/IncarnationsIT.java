@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.control.identity.BootstrapFiles;
 import io.meridian.proto.Hello;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
+import io.meridian.server.CommandLines;
 import io.meridian.store.identity.ClusterIdentity;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,6 +31,7 @@ final class IncarnationsIT {
     private Path folder;
 
     @Test
+    @Tag("long")
     void firstNodeIsQuarantinedWhenAMemberReachesItAndRejoinsAsAdvised() throws Exception {
         ClusterPlan plan = ClusterPlan.oneRegion(1)
                 .with("backup: {folder: " + Files.createDirectory(folder.resolve("backups")) + "}");
@@ -179,7 +181,7 @@ final class IncarnationsIT {
     private String admin(LocalCluster cluster, int status, String args) throws IOException {
         Path file = Files.writeString(folder.resolve("node.yaml"), cluster.configuration("us-1"));
         StringWriter printed = new StringWriter();
-        int exitStatus = Meridian.commandLine()
+        int exitStatus = CommandLines.create()
                 .setOut(new PrintWriter(printed, true))
                 .setErr(new PrintWriter(printed, true))
                 .execute(("admin " + args + " --config " + file).split(" "));

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Appender;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.memory.MemoryRules;
+import io.meridian.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,6 +44,7 @@ final class LimitedReplicasIT {
     private Path folder;
 
     @Test
+    @Tag("scaled")
     void nodeWithoutAReplicaSupportsEveryFeature() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         new ClusterPlan(List.of("us", "eu"), 2, 20, "").with(LONG_TIMEOUTS), folder);

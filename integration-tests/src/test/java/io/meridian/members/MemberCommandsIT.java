@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.server.CommandLines;
 import io.meridian.server.node.ExitCode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Program.Result;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.Program.Result;
+import io.meridian.testkit.SourceTree;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -21,9 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/members.md as an operator would type them. */
+/** Runs the commands of docs/operations/members.md as an operator would type them. */
 final class MemberCommandsIT {
-    private static final Path LAUNCHER = Path.of("target/meridian/bin/meridian");
+    private static final Path LAUNCHER = SourceTree.LAUNCHER;
 
     @TempDir
     private Path folder;
@@ -126,7 +128,7 @@ final class MemberCommandsIT {
 
     private static Result admin(LocalCluster cluster, String args) {
         StringWriter printed = new StringWriter();
-        int status = Meridian.commandLine()
+        int status = CommandLines.create()
                 .setOut(new PrintWriter(printed, true))
                 .setErr(new PrintWriter(printed, true))
                 .execute(("admin " + args + " --admin " + address(cluster)).split(" "));

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Placements;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.placement.Locations.Location;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
-import io.meridian.server.demo.FreePorts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Placements;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +49,7 @@ final class PlacementFaultsIT {
             var _ = placements.create("first", "us", "ap");
             cluster.kill("us-3");
             // This change cannot finish, because the node never starts.
-            assertThat(operator.post("ap-1", "add-node?run=1&name=ap-9&region=ap&peer=127.0.0.1:" + FreePorts.next())
+            assertThat(operator.post("ap-1", "add-node?run=1&name=ap-9&region=ap&peer=127.0.0.1:" + Ports.next())
                             .statusCode())
                     .isIn(202, 409);
 

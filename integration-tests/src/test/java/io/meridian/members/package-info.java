@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-
-/** Tests of the controller's decisions. */
+/** Members, groups and the placement of replicas. */
 @NullMarked
-package io.meridian.control.controller;
+package io.meridian.members;
 
 import org.jspecify.annotations.NullMarked;

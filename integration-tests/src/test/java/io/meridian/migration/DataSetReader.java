@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.migration;
+package io.meridian.migration;
 
+import io.meridian.cluster.Client;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.RespValue;
-import io.meridian.server.testing.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.migration;
+package io.meridian.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.control.migration.Exports;
+import io.meridian.control.migration.Import;
+import io.meridian.control.migration.RedisAddress;
 import io.meridian.control.migration.RedisAddress.Pems;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Operators;
@@ -20,15 +27,14 @@ import io.meridian.server.admin.AdminServer;
 import io.meridian.server.admin.Health;
 import io.meridian.server.cli.AdminCommand;
 import io.meridian.server.config.ConfigLoader;
-import io.meridian.server.demo.FreePorts;
 import io.meridian.server.node.ExitCode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.RunningCluster;
 import io.meridian.server.tls.CertificateAuthority;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.SourceTree;
+import io.meridian.testkit.Suite;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -50,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -67,12 +74,12 @@ final class MigrationIT {
             ClusterPlan.oneRegion(3).with("limits: {request-bytes: 512KiB}").with("peer-secret: " + SECRET));
 
     private static final String TOKEN = LocalCluster.token("us");
-    private static final Path REDIS = Path.of("..", "target", "redis-8");
+    private static final Path REDIS = SourceTree.ROOT.resolve("target/redis-8");
     private static final long SEED = Long.getLong("seed", 1);
 
     private final LocalCluster cluster = CLUSTER.get();
     private final DataSetReader dataSet = new DataSetReader();
-    private final int port = FreePorts.next();
+    private final int port = Ports.next();
     private final List<String> progress = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -134,7 +141,8 @@ final class MigrationIT {
                 .toList();
         return new Import(
                 new Import.Plan(nodes, Import.Existing.REFUSE, false, false, Duration.ofSeconds(60)),
-                (text, _, _) -> progress.add(text));
+                (text, _, _) -> progress.add(text),
+                NodeClock.ofSystem());
     }
 
     /** Starts a live import and returns once it is following the source. */
@@ -291,7 +299,8 @@ final class MigrationIT {
                 .all();
         AtomicReference<Credentials> credentials =
                 new AtomicReference<>(new Credentials(new Catalog(databases, Optional.empty()), AllCommands.TABLE));
-        OperationRegistry orders = new OperationRegistry(new Operators(Optional.empty(), List.of()));
+        OperationRegistry orders =
+                new OperationRegistry(new Operators(Optional.empty(), List.of()), NodeClock.ofSystem());
         try (Exports _ = new Exports(
                                 cluster.node("us-1").store(),
                                 () -> Objects.requireNonNull(credentials.get()),
@@ -355,6 +364,7 @@ final class MigrationIT {
      * Compares with a real replica, because Redis does not replicate everything, such as re-reads of stream entries.
      */
     @Test
+    @Tag("scaled")
     void liveImportSurvivesLostRepliesBrokenLinksAndALeaderChange() throws Exception {
         try (RedisServer server = redis("--repl-diskless-sync", "yes", "--repl-backlog-size", "64mb");
                 Client redis = new Client(server.connect(2));
@@ -369,7 +379,7 @@ final class MigrationIT {
             Draw draw = new Draw(SEED);
             for (int round = 0; round < 4; round++) {
                 List<List<Bytes>> lines = new ArrayList<>();
-                for (int i = 0; i < Integer.getInteger("commands", 500); i++) {
+                for (int i = 0; i < Integer.getInteger("commands", Suite.scaled(200, 500)); i++) {
                     lines.add(Families.ALL.get(i % Families.ALL.size()).next(draw));
                 }
                 redis.connection().send(lines);

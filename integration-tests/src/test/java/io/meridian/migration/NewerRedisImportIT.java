@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.migration;
+package io.meridian.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.control.migration.Import;
 import io.meridian.control.migration.Import.Existing;
+import io.meridian.control.migration.RedisAddress;
 import io.meridian.control.migration.RedisAddress.Pems;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.ByteWriter;
@@ -12,12 +18,10 @@ import io.meridian.engine.rdb.RdbFile;
 import io.meridian.engine.rdb.RdbType;
 import io.meridian.engine.rdb.RdbWriter;
 import io.meridian.engine.testing.differential.RedisServer;
-import io.meridian.server.demo.FreePorts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.SourceTree;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,12 +43,12 @@ final class NewerRedisImportIT {
     static final RunningCluster CLUSTER = new RunningCluster(ClusterPlan.oneRegion(1));
 
     private static final String TOKEN = LocalCluster.token("us");
-    private static final Path CLI = Path.of("..", "target", "newer-redis", "bin", "redis-cli");
+    private static final Path CLI = SourceTree.ROOT.resolve("target/newer-redis/bin/redis-cli");
 
     private final LocalCluster cluster = CLUSTER.get();
     private final Client meridian = Client.open("us-1", cluster.resp("us-1"), 2, "default", TOKEN);
     private final DataSetReader dataSet = new DataSetReader();
-    private final int port = FreePorts.next();
+    private final int port = Ports.next();
     private final List<String> progress = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -77,7 +81,8 @@ final class NewerRedisImportIT {
                         skipsInvalid,
                         false,
                         Duration.ofSeconds(60)),
-                (text, _, _) -> progress.add(text));
+                (text, _, _) -> progress.add(text),
+                NodeClock.ofSystem());
     }
 
     private static void run(Client redis, String lines) {

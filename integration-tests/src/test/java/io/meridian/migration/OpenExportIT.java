@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.migration;
+package io.meridian.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
@@ -7,14 +7,15 @@ import static org.assertj.core.api.Assertions.contentOf;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.Collector;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
+import io.meridian.server.CommandLines;
 import io.meridian.server.info.Version;
 import io.meridian.server.node.ExitCode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.Collector;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
+import io.meridian.testkit.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -260,7 +261,7 @@ final class AdministrationIT {
         line.addAll(List.of("--admin", cluster.adminUrl("us-1"), "--admin-token", operator + "-hush"));
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
-        int status = Meridian.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new));
+        int status = CommandLines.create().setOut(out).setErr(out).execute(line.toArray(String[]::new));
         return new Result(status, text.toString());
     }
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.cluster.NodeProcess;
+import io.meridian.testkit.Configs;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,7 +31,7 @@ final class HealthIT {
         Path config = Files.writeString(
                 folder.resolve("us-1.yaml"),
                 Configs.singleNode("us-1", folder.resolve("data")) + "logging: {level: debug}\n");
-        try (ServerProcess server = ServerProcess.start(config, Map.of());
+        try (ServerProcess server = NodeProcess.start(config, Map.of());
                 HttpClient http = HttpClient.newHttpClient()) {
             Matcher ports = PORTS.matcher(server.awaitLine(line -> line.contains(" has started")));
             assertThat(ports.find()).isTrue();

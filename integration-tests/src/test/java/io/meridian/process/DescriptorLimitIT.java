@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.cluster.Client;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Configs;
+import io.meridian.testkit.ServerProcess;
+import io.meridian.testkit.SourceTree;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -24,8 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node whose clients have taken all of its file descriptors. */
 @EnabledOnOs(OS.LINUX)
 final class DescriptorLimitIT {
-    private static final Path LAUNCHER =
-            Path.of("target", "meridian", "bin", "meridian").toAbsolutePath();
+    private static final Path LAUNCHER = SourceTree.LAUNCHER;
     private static final Pattern RESP = Pattern.compile(" RESP [^ ]*:([0-9]+),");
     private static final int DESCRIPTORS = 300;
 
@@ -33,6 +35,7 @@ final class DescriptorLimitIT {
     private Path folder;
 
     @Test
+    @Tag("long")
     void pausesBetweenFailedAcceptsAndRecovers() throws Exception {
         Path config =
                 Files.writeString(folder.resolve("node.yaml"), Configs.singleNode("us-1", folder.resolve("data")));

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.Rest;
 import io.meridian.engine.Bytes;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.Rest;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Configs;
+import io.meridian.testkit.ServerProcess;
+import io.meridian.testkit.SourceTree;
+import io.meridian.testkit.Suite;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -42,8 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills a node that has a small heap and was started by the distribution's launcher. */
 final class MemoryIT {
-    private static final Path LAUNCHER =
-            Path.of("target", "meridian", "bin", "meridian").toAbsolutePath();
+    private static final Path LAUNCHER = SourceTree.LAUNCHER;
     private static final Pattern RESP = Pattern.compile(" RESP [^ ]*:([0-9]+),");
     private static final Pattern REST = Pattern.compile(" REST [^ ]*:([0-9]+),");
     private static final Pattern ADMIN = Pattern.compile(", admin [0-9.]+:([0-9]+)");
@@ -57,6 +59,7 @@ final class MemoryIT {
     private Path folder;
 
     @Test
+    @Tag("scaled")
     void writesRefusedWithOomSucceedOnceMemoryIsFreed() throws Exception {
         try (ServerProcess node = start("limits: {maxmemory: 100MiB}\n");
                 Client client = client(node)) {
@@ -86,6 +89,7 @@ final class MemoryIT {
 
     /** Half of every region is garbage then, so marking alone frees nothing. */
     @Test
+    @Tag("long")
     void idleNodeGivesBackTheHeapOfDeletedKeys() throws Exception {
         try (ServerProcess node = start("");
                 Client client = client(node)) {
@@ -104,6 +108,7 @@ final class MemoryIT {
 
     /** A read of a slab makes a copy, and these commands would keep more copies than the heap holds. */
     @Test
+    @Tag("long")
     void commandsOnManyShortStringsNeedNoCopyOfThem() throws Exception {
         try (ServerProcess node = start("");
                 Client client = client(node)) {
@@ -337,7 +342,7 @@ final class MemoryIT {
                 folder.resolve("node.yaml"), Configs.singleNode("us-1", folder.resolve("data")) + more);
         ServerProcess node = ServerProcess.start(
                 List.of(LAUNCHER.toString(), "server", "--config", config.toString()),
-                Map.of("MERIDIAN_JAVA_OPTS", "-Xmx512m"));
+                Map.of("MERIDIAN_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=" + Suite.scaled(1, 4)));
         var _ = node.awaitLine(line -> line.contains(" has started"));
         return node;
     }

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.meridian.server.demo.FreePorts;
+import io.meridian.cluster.NodeProcess;
 import io.meridian.server.node.ExitCode;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.testkit.Configs;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,7 +42,7 @@ final class ServerIT {
 
     @Test
     void nodeStartsReportsItsHealthAndStopsOnSigterm() throws Exception {
-        try (ServerProcess server = ServerProcess.start(config("us-1", ""), Map.of())) {
+        try (ServerProcess server = NodeProcess.start(config("us-1", ""), Map.of())) {
             String address = adminAddress(server);
 
             assertThat(get(address, "/livez").statusCode()).isEqualTo(200);
@@ -63,7 +65,7 @@ final class ServerIT {
     @Tag("long")
     void theStartLineNamesTheKafkaPort() throws Exception {
         try (ServerProcess server =
-                ServerProcess.start(config("us-1", ""), Map.of("MERIDIAN_LISTEN_KAFKA", "127.0.0.1:0"))) {
+                NodeProcess.start(config("us-1", ""), Map.of("MERIDIAN_LISTEN_KAFKA", "127.0.0.1:0"))) {
             assertThat(server.awaitLine(line -> line.contains(" has started")))
                     .containsPattern(", Kafka \\D*127\\.0\\.0\\.1:[1-9]");
         }
@@ -73,9 +75,9 @@ final class ServerIT {
     @Test
     @Tag("long")
     void aNodeIsNotReadyBeforeItServes() throws Exception {
-        String admin = "127.0.0.1:" + FreePorts.next();
-        String resp = "127.0.0.1:" + FreePorts.next();
-        try (ServerProcess server = ServerProcess.start(
+        String admin = "127.0.0.1:" + Ports.next();
+        String resp = "127.0.0.1:" + Ports.next();
+        try (ServerProcess server = NodeProcess.start(
                 config("us-1", ""), Map.of("MERIDIAN_LISTEN_ADMIN", admin, "MERIDIAN_LISTEN_RESP", resp))) {
             String readiness = awaitReady(admin);
 
@@ -87,8 +89,7 @@ final class ServerIT {
     @Test
     @Tag("long")
     void jsonLogHasOneObjectPerLine() throws Exception {
-        try (ServerProcess server =
-                ServerProcess.start(config("us-1", ""), Map.of("MERIDIAN_LOGGING_FORMAT", "json"))) {
+        try (ServerProcess server = NodeProcess.start(config("us-1", ""), Map.of("MERIDIAN_LOGGING_FORMAT", "json"))) {
             adminAddress(server);
             server.terminate();
             server.awaitExit();
@@ -102,11 +103,12 @@ final class ServerIT {
     }
 
     @Test
+    @Tag("long")
     void aDataDirectoryServesOneProcessAtATime() throws Exception {
         Path config = config("us-1", "");
-        try (ServerProcess first = ServerProcess.start(config, Map.of())) {
+        try (ServerProcess first = NodeProcess.start(config, Map.of())) {
             adminAddress(first);
-            try (ServerProcess second = ServerProcess.start(config, Map.of())) {
+            try (ServerProcess second = NodeProcess.start(config, Map.of())) {
                 assertThat(second.awaitExit()).isEqualTo(ExitCode.UNAVAILABLE);
                 assertThat(second.log())
                         .startsWith("meridian: the data directory ")
@@ -119,10 +121,10 @@ final class ServerIT {
     @Tag("long")
     void nodeRestartsAfterBeingKilled() throws Exception {
         Path config = config("us-1", "");
-        try (ServerProcess killed = ServerProcess.start(config, Map.of())) {
+        try (ServerProcess killed = NodeProcess.start(config, Map.of())) {
             adminAddress(killed);
         }
-        try (ServerProcess again = ServerProcess.start(config, Map.of())) {
+        try (ServerProcess again = NodeProcess.start(config, Map.of())) {
             assertThat(get(adminAddress(again), "/livez").statusCode()).isEqualTo(200);
         }
     }
@@ -130,10 +132,10 @@ final class ServerIT {
     @Test
     @Tag("long")
     void anotherNodesDirectoryIsRefused() throws Exception {
-        try (ServerProcess first = ServerProcess.start(config("us-1", ""), Map.of())) {
+        try (ServerProcess first = NodeProcess.start(config("us-1", ""), Map.of())) {
             adminAddress(first);
         }
-        try (ServerProcess other = ServerProcess.start(config("us-2", ""), Map.of())) {
+        try (ServerProcess other = NodeProcess.start(config("us-2", ""), Map.of())) {
             assertThat(other.awaitExit()).isEqualTo(ExitCode.CONFIG);
             assertThat(other.log())
                     .contains("belongs to node 'us-1', not to 'us-2'")
@@ -148,7 +150,7 @@ final class ServerIT {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
             Map<String, String> environment = Map.of("MERIDIAN_LISTEN_" + listener.toUpperCase(Locale.ROOT), address);
-            try (ServerProcess server = ServerProcess.start(config("us-1", ""), environment)) {
+            try (ServerProcess server = NodeProcess.start(config("us-1", ""), environment)) {
                 assertThat(server.awaitExit()).as(server.log()).isEqualTo(ExitCode.UNAVAILABLE);
                 assertThat(server.log().lines().filter(line -> line.startsWith("meridian: ")))
                         .singleElement()
@@ -161,7 +163,7 @@ final class ServerIT {
     @Test
     void unknownVariablesAreRefused() throws Exception {
         try (ServerProcess server =
-                ServerProcess.start(config("us-1", ""), Map.of("MERIDIAN_LISTEN_RESPP", "127.0.0.1:0"))) {
+                NodeProcess.start(config("us-1", ""), Map.of("MERIDIAN_LISTEN_RESPP", "127.0.0.1:0"))) {
             assertThat(server.awaitExit()).isEqualTo(ExitCode.CONFIG);
             assertThat(server.log()).contains("did you mean 'MERIDIAN_LISTEN_RESP'?");
         }

@@ -3,15 +3,15 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.Totals;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Replica;
+import io.meridian.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

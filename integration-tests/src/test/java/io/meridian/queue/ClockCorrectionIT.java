@@ -3,11 +3,11 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
-import io.meridian.server.testing.Tenants;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.cluster.Tenants;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;

@@ -3,15 +3,15 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Tenants;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.queue.dispatch.DispatchStats;
 import io.meridian.server.node.StartException;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Tenants;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ package io.meridian.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.queue.dispatch.DispatchStats;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

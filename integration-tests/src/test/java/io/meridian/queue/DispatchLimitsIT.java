@@ -3,6 +3,12 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -16,19 +22,13 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Target;
+import io.meridian.failpoint.Failpoint;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.queue.dispatch.DispatchStats;
 import io.meridian.router.quota.Quotas;
 import io.meridian.router.route.InternalProposer;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.RunningCluster;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Store;
-import io.meridian.store.files.DiskSpace;
+import io.meridian.testkit.Await;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,11 +259,11 @@ class DispatchLimitsIT {
     }
 
     @Test
-    void lowDiskTakesReportsButNoNewClaims() throws ReflectiveOperationException {
+    void lowDiskTakesReportsButNoNewClaims() {
         Backlog backlog = newBacklog(draft());
         backlog.publish(NODE, 20, 5);
         backlog.receiver().await(5);
-        long normalBytes = setFreeBytesMin(store.freeBytes() * 3 / 2);
+        store.failpoints().arm(Failpoint.DISK_LOW);
         try {
             awaitRefusal(backlog);
 
@@ -272,20 +272,20 @@ class DispatchLimitsIT {
             backlog.awaitUnfinished(15);
             assertThat(backlog.receiver().requests()).hasSize(5);
         } finally {
-            setFreeBytesMin(normalBytes);
+            store.failpoints().disarm(Failpoint.DISK_LOW);
         }
         backlog.finishWithDuplicates();
     }
 
     @Test
-    void resultsOutlastAnExhaustedDiskAndTheirLease() throws ReflectiveOperationException {
+    void resultsOutlastAnExhaustedDiskAndTheirLease() {
         Backlog backlog = newBacklog(draft());
         backlog.publish(NODE, 1, 2);
         backlog.receiver().await(1);
         backlog.publish(NODE, 5, 2);
         backlog.receiver().await(2);
         long returned = stats.attempts(Attempt.Outcome.RETURNED);
-        long normalBytes = setFreeBytesMin(store.freeBytes() * 3);
+        store.failpoints().arm(Failpoint.DISK_EXHAUSTED);
         try {
             awaitRefusal(backlog);
 
@@ -294,7 +294,7 @@ class DispatchLimitsIT {
             Await.until("the lease has ended", () -> stats.attempts(Attempt.Outcome.RETURNED) > returned);
             assertThat(backlog.receiver().requests()).hasSize(2);
         } finally {
-            setFreeBytesMin(normalBytes);
+            store.failpoints().disarm(Failpoint.DISK_EXHAUSTED);
         }
         backlog.finishWithDuplicates("1");
     }
@@ -304,16 +304,5 @@ class DispatchLimitsIT {
         Await.until(
                 "writes are refused",
                 () -> client.post("/v2/keys/rotate", "").body().contains("no space left"));
-    }
-
-    /** Moves the store's threshold, because only root can mount a disk that is small enough to fill. */
-    private long setFreeBytesMin(long bytes) throws ReflectiveOperationException {
-        Field disk = Store.class.getDeclaredField("disk");
-        Field threshold = DiskSpace.class.getDeclaredField("freeBytesMin");
-        disk.setAccessible(true);
-        threshold.setAccessible(true);
-        long before = threshold.getLong(disk.get(store));
-        threshold.setLong(disk.get(store), bytes);
-        return before;
     }
 }

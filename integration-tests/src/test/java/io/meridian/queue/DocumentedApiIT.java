@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -303,6 +304,7 @@ class DocumentedApiIT {
     }
 
     @Test
+    @Tag("long")
     void failedRunsTakeEachFilterAndOverride() {
         failRun("$bad");
         table.run("""

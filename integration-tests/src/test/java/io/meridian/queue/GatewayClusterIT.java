@@ -3,13 +3,13 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient.Answer;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.queue.common.QueueToken;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient.Answer;
+import io.meridian.testkit.Await;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;

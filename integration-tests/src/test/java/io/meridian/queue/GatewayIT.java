@@ -4,12 +4,12 @@ package io.meridian.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.ManagementClient.Answer;
+import io.meridian.cluster.Tenants;
 import io.meridian.queue.common.QueueToken;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.ManagementClient.Answer;
-import io.meridian.server.testing.Tenants;
+import io.meridian.testkit.Await;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -62,7 +62,7 @@ final class GatewayIT {
         wrongMethod.fails(405, "method not allowed");
         assertThat(wrongMethod.headers().firstValue("allow")).hasValue("GET, HEAD");
         for (String token : List.of("", "wrong", new QueueToken(queue.tenant().uuid(), "wrong").text())) {
-            queue.client().withToken(token).get("/v2/nothing").fails(401, "docs/queue.md");
+            queue.client().withToken(token).get("/v2/nothing").fails(401, "docs/guides/queue.md");
         }
     }
 

@@ -4,9 +4,9 @@ package io.meridian.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.Tenants;
 import io.meridian.queue.common.QueuePolicies;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.Tenants;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

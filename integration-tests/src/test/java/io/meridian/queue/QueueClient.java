@@ -2,11 +2,11 @@
 package io.meridian.queue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient.Answer;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.queue.common.QueueToken;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient.Answer;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue;
 
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.RunningCluster;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

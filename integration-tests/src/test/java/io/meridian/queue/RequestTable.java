@@ -4,8 +4,8 @@ package io.meridian.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ManagementClient.Answer;
+import io.meridian.cluster.ManagementClient.Answer;
+import io.meridian.testkit.Await;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

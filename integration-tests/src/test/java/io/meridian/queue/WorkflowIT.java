@@ -3,9 +3,9 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -24,11 +24,13 @@ class WorkflowIT {
     }
 
     @Test
+    @Tag("long")
     void sdkOptionsWorkAsItsGuidesDescribe() throws Exception {
         queue.runChecks("qstash-workflow-options.mjs", 13);
     }
 
     @Test
+    @Tag("long")
     void failedRunsKeepLateResultsAndReportLongErrors() throws Exception {
         queue.runChecks("qstash-workflow-failures.mjs", 7);
     }

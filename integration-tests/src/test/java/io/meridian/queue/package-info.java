@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * End-to-end tests of the message queue.
- *
- * <p>Start reading at {@link io.meridian.queue.QueueFixture}.
- */
+/** The message queue. Start reading at {@link io.meridian.queue.QueueFixture}. */
 @NullMarked
 package io.meridian.queue;
 

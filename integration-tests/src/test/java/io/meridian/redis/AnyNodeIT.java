@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.engine.FeatureLevels;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients on different nodes and regions see a single server: its subscribers, connections and eviction order. */
@@ -137,6 +140,7 @@ final class AnyNodeIT {
     }
 
     @Test
+    @Tag("long")
     void subscribersAreCountedAfterTheirDatabaseHasMoved() {
         at("eu-2", "mobile").run("SUBSCRIBE news");
         Client client = at("us-2", "mobile");
@@ -151,6 +155,7 @@ final class AnyNodeIT {
 
     /** Kills a remote node first, and then the leader, which has its own subscribers. */
     @Test
+    @Tag("long")
     void subscribersOfADeadNodeStopCounting() throws Exception {
         String leader = CLUSTER.get().awaitLeader("us");
         for (String node : List.of("eu-1", "eu-3", leader)) {
@@ -282,8 +287,13 @@ final class AnyNodeIT {
         assertThat(next(reader)).isEqualTo("[tracking-redir-broken, " + id + "]");
     }
 
+    static Stream<String> policies() {
+        return Stream.of("lfu", "lru").limit(Suite.scaled(1, 2));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"lru", "lfu"})
+    @MethodSource("policies")
+    @Tag("scaled")
     void keysReadInAnotherRegionAreNotEvicted(String policy) {
         Client leader = at(CLUSTER.get().awaitLeader("us"), policy);
         Client remote = at("eu-1", policy);
@@ -337,6 +347,7 @@ final class AnyNodeIT {
 
     /** Runs the real Socket.IO adapters and BullMQ, each on two nodes of one region and one node of another. */
     @Test
+    @Tag("long")
     void socketIoAndBullmqSpanNodesAndRegions() {
         List<String> ports = List.of("us-1", "us-2", "eu-1").stream()
                 .map(node -> String.valueOf(CLUSTER.get().resp(node).getPort()))

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.RedisServer;
 import io.meridian.engine.testing.differential.RespConnection;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
 import io.meridian.store.common.ReplicaCounters;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +102,7 @@ final class BlockedClientsIT {
     }
 
     @Test
+    @Tag("long")
     void blockedStreamReaderIsServedInItsOwnRegion() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(TWO_REGIONS, folder)) {
             cluster.awaitLeader("us");
@@ -180,6 +181,7 @@ final class BlockedClientsIT {
     }
 
     @Test
+    @Tag("long")
     void blockedClientsStayBlockedWhenTheLeaderIsLost() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(3), folder)) {
             String lost = cluster.awaitLeader("us");

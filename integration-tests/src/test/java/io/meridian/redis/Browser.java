@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
-import io.meridian.server.demo.FreePorts;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -35,7 +35,7 @@ final class Browser implements AutoCloseable {
     static Browser start() throws IOException, InterruptedException {
         String chromium = Program.require("chromium", INSTALL_HINT).path().toString();
         String driver = Program.require("chromedriver", INSTALL_HINT).path().toString();
-        int port = FreePorts.next();
+        int port = Ports.next();
         Browser browser = new Browser(ServerProcess.start(List.of(driver, "--port=" + port), Map.of()), port);
         try {
             browser.createSession(chromium);

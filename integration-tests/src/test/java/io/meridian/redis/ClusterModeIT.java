@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,12 +17,12 @@ import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode.NodeFlag;
 import io.lettuce.core.cluster.pubsub.RedisClusterPubSubAdapter;
 import io.lettuce.core.cluster.pubsub.StatefulRedisClusterPubSubConnection;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,7 @@ final class ClusterModeIT {
     }
 
     @Test
+    @Tag("long")
     void lettuceFollowsTheLeader() throws Exception {
         LocalCluster cluster = CLUSTER.get();
         try (RedisClusterClient client = lettuce(cluster.awaitLeader("us"));
@@ -240,6 +242,7 @@ final class ClusterModeIT {
 
     /** The script keeps writing while this test kills the leader. */
     @Test
+    @Tag("long")
     void nodeJsClientsSurviveALeaderChange() throws Exception {
         LocalCluster cluster = CLUSTER.get();
         Program node = Program.requireNode();

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.engine.testing.differential.RedisServer;
 import io.meridian.engine.testing.differential.RespConnection;
-import io.meridian.server.demo.FreePorts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
 import io.meridian.store.Replica;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +35,13 @@ final class ClusterRepliesIT {
     /** @param port the client port; the cluster bus uses the next one */
     private record Server(RedisServer process, int port, Client client) implements AutoCloseable {
         static Server start() {
-            int port = FreePorts.first(0, 1);
+            int port = Ports.first(2);
             RedisServer process = RedisServer.start(
                     "--cluster-enabled", "yes",
                     "--bind", "127.0.0.1",
+                    // By default the replica waits 5 s for its data, and then 10 s for an offset above zero.
+                    "--repl-diskless-sync-delay", "0",
+                    "--repl-ping-replica-period", "1",
                     "--cluster-announce-ip", "127.0.0.1",
                     "--port", "" + port,
                     "--cluster-port", "" + (port + 1));

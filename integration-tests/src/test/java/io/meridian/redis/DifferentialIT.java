@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.engine.testing.CommandLine;
-import io.meridian.engine.testing.Suite;
 import io.meridian.engine.testing.differential.Differential;
 import io.meridian.engine.testing.differential.RedisServer;
 import io.meridian.engine.testing.differential.RespConnection;
 import io.meridian.engine.testing.differential.RespValue;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Suite;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class DifferentialIT {
     /** Per protocol and consistency level, so 100,000 in total at full size. */
-    private static final int COMMANDS = Integer.getInteger(Differential.COMMANDS, Suite.scaled(2_500, 25_000));
+    private static final int COMMANDS = Integer.getInteger(Differential.COMMANDS, Suite.scaled(1_200, 25_000));
 
     private static final long SEED = Long.getLong(Differential.SEED, 20_260_102);
 

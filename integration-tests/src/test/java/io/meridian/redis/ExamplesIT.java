@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.kafka.KafkaClients;
 import io.meridian.kafka.KafkaFixture;
 import io.meridian.kafka.SaslUser;
 import io.meridian.queue.QueueClient;
 import io.meridian.queue.common.QueueToken;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.RunningCluster;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.ServerProcess;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the programs in {@code examples/} as their READMEs describe, against three regions. */
 final class ExamplesIT {
-    private static final Path EXAMPLES = Path.of("..", "examples");
+    private static final Path EXAMPLES = SourceTree.ROOT.resolve("examples");
     private static final String ADDRESS = ".*(http://127\\.0\\.0\\.1:\\d+).*";
     private static final Pattern READS = Pattern.compile("cmdstat_hget:calls=(\\d+)");
 
@@ -109,7 +110,7 @@ final class ExamplesIT {
             try {
                 String said = process.awaitLine(line -> line.matches(ADDRESS));
                 return new Server(process, said.replaceAll(ADDRESS, "$1"));
-            } catch (InterruptedException | AssertionError failed) {
+            } catch (AssertionError failed) {
                 process.close();
                 throw failed;
             }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.Suite;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -48,8 +50,9 @@ final class ForeignClientsIT {
     }
 
     @Test
+    @Tag("scaled")
     void upstashClientReadsItsWritesInARemoteRegion() {
-        Program.requireNode().runChecks("js/upstash.mjs", 27, rest());
+        Program.requireNode().runChecks("js/upstash.mjs", 27, with(rest(), "TURNS", Suite.scaled(10, 100)));
     }
 
     @Test
@@ -59,9 +62,10 @@ final class ForeignClientsIT {
     }
 
     @Test
+    @Tag("scaled")
     void redisPyWorks() {
         Program.requirePython("redis", "apt install python3-redis")
-                .runChecks("python/redis_py.py", 10, resp("us-1", 2));
+                .runChecks("python/redis_py.py", 10, with(resp("us-1", 2), "PIPELINE", Suite.scaled(10_000, 250_000)));
     }
 
     /** Runs the Python job queue RQ in the home region and in a remote one. */
@@ -82,6 +86,12 @@ final class ForeignClientsIT {
     @Test
     void pythonRequestsWorks() {
         Program.requirePython("requests", "apt install python3-requests").runChecks("python/rest.py", 5, rest());
+    }
+
+    private static Map<String, String> with(Map<String, String> environment, String name, int value) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.put(name, String.valueOf(value));
+        return all;
     }
 
     private static Map<String, String> resp(String node, int protocol) {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.RedisServer;
 import io.meridian.engine.testing.differential.RespConnection;
 import io.meridian.engine.testing.differential.RespValue;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Await;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.RedisServer;
 import io.meridian.engine.testing.differential.RespConnection;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests pub/sub between clients of different nodes. */
 final class PubSubIT {
-    private static final int MESSAGES = 300;
+    private static final int MESSAGES = Suite.scaled(40, 300);
 
     @RegisterExtension
     private static final RunningCluster CLUSTER = new RunningCluster(new ClusterPlan(List.of("us", "eu"), 2, 0, ""));
@@ -46,6 +48,7 @@ final class PubSubIT {
 
     /** All subscribers see the same order, and the delivering node already has the write that preceded each message. */
     @Test
+    @Tag("scaled")
     void everyRegionReceivesMessagesInOneSequenceAfterEarlierWrites() throws Exception {
         List<CompletableFuture<List<String>>> received = new ArrayList<>();
         List<Client> listeners = new ArrayList<>();

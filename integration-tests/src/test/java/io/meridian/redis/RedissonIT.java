@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.redisson.Redisson;
@@ -66,7 +68,9 @@ final class RedissonIT {
     }
 
     @Test
+    @Tag("scaled")
     void lockIsExclusiveAndFencingTokensIncrease() throws Exception {
+        int rounds = Suite.scaled(5, 25);
         AtomicInteger inside = new AtomicInteger();
         AtomicInteger maxInside = new AtomicInteger();
         List<Long> tokens = new ArrayList<>();
@@ -75,7 +79,7 @@ final class RedissonIT {
             for (RedissonClient client : List.of(home, remote, home, remote)) {
                 tasks.add(threads.submit(() -> {
                     RFencedLock lock = client.getFencedLock("lock");
-                    for (int i = 0; i < 25; i++) {
+                    for (int i = 0; i < rounds; i++) {
                         long token = lock.lockAndGetToken();
                         maxInside.accumulateAndGet(inside.incrementAndGet(), Math::max);
                         tokens.add(token);
@@ -91,7 +95,7 @@ final class RedissonIT {
         }
 
         assertThat(maxInside).hasValue(1);
-        assertThat(tokens).hasSize(100).isSorted().doesNotHaveDuplicates();
+        assertThat(tokens).hasSize(4 * rounds).isSorted().doesNotHaveDuplicates();
     }
 
     @Test

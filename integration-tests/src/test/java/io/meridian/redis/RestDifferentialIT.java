@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RestSubject;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.CommandGenerator;
@@ -17,10 +21,7 @@ import io.meridian.engine.testing.differential.RespConnection;
 import io.meridian.engine.testing.differential.RespValue;
 import io.meridian.engine.testing.differential.StreamLines;
 import io.meridian.engine.testing.differential.Subject;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RestSubject;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,8 +43,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>All intended differences are in {@link #withinRest} and {@link #withUpstashErrors}. The tables of connection state
  * ({@code local-lines.txt}, {@code acl.txt}) are skipped, because a request has no connection of its own.
  */
+@Tag("scaled")
 final class RestDifferentialIT {
-    private static final int COMMANDS = Integer.getInteger(Differential.COMMANDS, 5_000);
+    private static final int COMMANDS = Integer.getInteger(Differential.COMMANDS, Suite.scaled(2_000, 5_000));
     private static final long SEED = Long.getLong(Differential.SEED, 20_260_103);
     private static final Pattern UNKNOWN = Pattern.compile("ERR unknown command '([^']*)'");
 
@@ -208,7 +211,7 @@ final class RestDifferentialIT {
         Matcher unknown = UNKNOWN.matcher(failure.line());
         return unknown.lookingAt()
                 ? new RespValue.Failure(Bytes.of("ERR Command is not available: '" + unknown.group(1)
-                        + "'. See docs/compatibility.md of Meridian for details"))
+                        + "'. See docs/reference/commands.md of Meridian for details"))
                 : reply;
     }
 

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replays requests, signed by the example's code, at other nodes and after a crash of all nodes. */
 @Tag("long")
 final class SignedRequestsIT {
-    private static final Path EXAMPLES = Path.of("..", "examples");
+    private static final Path EXAMPLES = SourceTree.ROOT.resolve("examples");
     private static final String SECRET = "management: {token-key: " + "s".repeat(32) + "}\n";
 
     /** Prints the head of a signed request. All nodes get the same Host, as behind a load balancer. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,19 +11,19 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.proto.JoinRequest;
 import io.meridian.proto.StorePeerGrpc;
 import io.meridian.router.stats.Counters;
 import io.meridian.server.config.TlsSettings;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Program;
 import io.meridian.server.tls.CertificateAuthority;
 import io.meridian.server.tls.Certificates;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;

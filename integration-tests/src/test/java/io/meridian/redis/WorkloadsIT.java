@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.client;
+package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static redis.clients.jedis.params.ZRangeParams.zrangeByScoreParams;
 import static redis.clients.jedis.params.ZRangeParams.zrangeParams;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.RunningCluster;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -146,11 +147,12 @@ final class WorkloadsIT {
     }
 
     @Test
+    @Tag("scaled")
     void geoSearchesMatchTheModel() {
         try (Jedis jedis = connect()) {
-            GeoModel places = new GeoModel(addPlaces(jedis, 100_000));
+            GeoModel places = new GeoModel(addPlaces(jedis, Suite.scaled(30_000, 100_000)));
 
-            for (int i = 0; i < 50; i++) {
+            for (int i = 0; i < Suite.scaled(10, 50); i++) {
                 GeoCoordinate center = randomLocation();
                 double radius = 1_000 + random.nextInt(100_000);
                 List<GeoModel.Match> near = places.within(center, radius);

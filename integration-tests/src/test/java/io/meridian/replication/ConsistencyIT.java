@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.CommandGenerator;
 import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.testing.differential.Families;
 import io.meridian.engine.testing.differential.RespConnection;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

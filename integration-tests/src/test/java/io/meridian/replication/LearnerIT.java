@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.testing.differential.RespValue;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
 import io.meridian.store.Replica;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -33,6 +33,7 @@ final class LearnerIT {
 
     /** With a single voter and no writes, JRaft sends a restarted learner nothing that would make it apply its log. */
     @Test
+    @Tag("long")
     void learnerOfASingleVoterRestartsWithoutANewWrite() throws Exception {
         ClusterPlan plan = new ClusterPlan(List.of("us", "eu"), 1, 0, "");
         try (LocalCluster cluster = LocalCluster.start(plan, folder)) {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -40,9 +40,14 @@ final class VerifyIT {
     }
 
     @Test
-    void verifyListsEveryReplicaIncludingUnreachableOnes() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
-                Client client = cluster.client("eu-1")) {
+    void verifyComparesEveryReplica() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            assertAllReplicasAreEqual(cluster);
+        }
+    }
+
+    private void assertAllReplicasAreEqual(LocalCluster cluster) throws IOException {
+        try (Client client = cluster.client("eu-1")) {
             assertThat(client.run("SET k v")).isEqualTo("OK");
 
             HttpResponse<String> all = verify(cluster.adminUrl("us-1"), "&json");
@@ -51,6 +56,14 @@ final class VerifyIT {
             JsonNode replicas = new ObjectMapper().readTree(all.body());
             assertThat(replicas.findValuesAsText("verdict")).hasSize(4).containsOnly("equal");
             assertThat(replicas.findValuesAsText("group")).containsExactly("eu/0", "eu/0", "us/0", "us/0");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void verifyListsEveryReplicaIncludingUnreachableOnes() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            assertAllReplicasAreEqual(cluster);
 
             cluster.kill("eu-1");
             HttpResponse<String> some = verify(cluster.adminUrl("us-1"), "");

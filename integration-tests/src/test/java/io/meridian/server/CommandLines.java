@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server;
 
-import io.meridian.server.testing.Program;
+import io.meridian.testkit.Program;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import picocli.CommandLine;
 
 /** Runs the program's commands in this process, for tests of other packages. */
 public final class CommandLines {
     private CommandLines() {}
+
+    public static CommandLine create() {
+        return Meridian.commandLine();
+    }
 
     /** Returns the exit code, and collects both standard output and standard error. */
     public static int run(List<String> args, StringWriter output) {

@@ -3,9 +3,11 @@ package io.meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
 import io.meridian.server.info.Version;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.testkit.Configs;
+import io.meridian.testkit.ServerProcess;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
@@ -27,8 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the launcher of the distribution that this build produced. */
 final class LauncherIT {
-    private static final Path LAUNCHER =
-            Path.of("target", "meridian", "bin", "meridian").toAbsolutePath();
+    private static final Path LAUNCHER = SourceTree.LAUNCHER;
     private static final Pattern RESP = Pattern.compile(" RESP [^ ]*:([0-9]+),");
     private static final int TERMINATED = 143;
 
@@ -127,6 +128,7 @@ final class LauncherIT {
     }
 
     @Test
+    @Tag("long")
     void nodeReportsTheBuildVersionAndReceivesTheLaunchersSignals() throws Exception {
         Path config =
                 Files.writeString(folder.resolve("node.yaml"), Configs.singleNode("us-1", folder.resolve("data")));

@@ -1,41 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.state;
 
-import static io.meridian.server.testing.StateKind.CHANGE_FEEDS;
-import static io.meridian.server.testing.StateKind.IDEMPOTENCY_KEYS;
-import static io.meridian.server.testing.StateKind.MESSAGES;
-import static io.meridian.server.testing.StateKind.NONCES;
-import static io.meridian.server.testing.StateKind.QUEUE_RUNNING;
-import static io.meridian.server.testing.StateKind.QUEUE_USAGE;
-import static io.meridian.server.testing.StateKind.REQUEST_USAGE;
-import static io.meridian.server.testing.StateKind.SCRIPTS;
-import static io.meridian.server.testing.StateKind.SETTINGS;
-import static io.meridian.server.testing.StateKind.SIGNING_KEYS;
-import static io.meridian.server.testing.StateKind.TOPICS;
-import static io.meridian.server.testing.StateKind.TOPIC_USAGE;
-import static io.meridian.server.testing.StateKind.USERS;
+import static io.meridian.cluster.StateKind.NONCES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.DatabaseProbe;
+import io.meridian.cluster.DatabaseProbe.Ports;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.StateKind;
+import io.meridian.engine.family.AllCommands;
 import io.meridian.server.CommandLines;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.DatabaseProbe;
-import io.meridian.server.testing.DatabaseProbe.Ports;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.StateKind;
+import io.meridian.state.StateTable.Mechanism;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
@@ -48,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Passes a database with every {@link StateKind} through every mechanism that copies state. Each kind must arrive
- * unchanged, unless {@link #OMISSIONS} lists it. The mechanisms run in order on one cluster, so look at the first
+ * unchanged, unless {@link StateTable} lists it. The mechanisms run in order on one cluster, so look at the first
  * failure.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -61,38 +49,6 @@ final class EveryStateIT {
     /** A nonce is refused after a minute, whether or not the group remembers it. */
     private static final Duration NONCE_LIFETIME = Duration.ofSeconds(55);
 
-    enum Mechanism {
-        LOG_AND_RESTART,
-        SNAPSHOT_AND_RESTART,
-        SNAPSHOT_TRANSFER,
-        SLEEP,
-        DATABASE_BACKUP,
-        EXPORT,
-        GROUP_BACKUP,
-        MOVE,
-        FAILOVER
-    }
-
-    private record Omission(Mechanism mechanism, Set<StateKind> kinds, String reason) {}
-
-    /** The kinds of state that a mechanism deliberately does not copy. */
-    private static final List<Omission> OMISSIONS = List.of(
-            new Omission(Mechanism.GROUP_BACKUP, Set.of(QUEUE_RUNNING), "a rehearsal must call no receiver"),
-            new Omission(Mechanism.DATABASE_BACKUP, Set.of(QUEUE_RUNNING), "its messages may have been sent since"),
-            new Omission(Mechanism.DATABASE_BACKUP, Set.of(USERS, SIGNING_KEYS), "a restore undoes no revocation"),
-            new Omission(Mechanism.DATABASE_BACKUP, Set.of(SCRIPTS), "they are a cache, which clients refill"),
-            new Omission(
-                    Mechanism.DATABASE_BACKUP,
-                    Set.of(SETTINGS, IDEMPOTENCY_KEYS, NONCES, REQUEST_USAGE, QUEUE_USAGE, TOPIC_USAGE),
-                    "the restored database keeps its own"),
-            new Omission(Mechanism.EXPORT, Set.of(SCRIPTS, USERS), "Redis does not save them in an RDB file either"),
-            new Omission(Mechanism.EXPORT, EnumSet.range(MESSAGES, SIGNING_KEYS), "an RDB file cannot hold a queue"),
-            new Omission(Mechanism.EXPORT, EnumSet.range(TOPICS, CHANGE_FEEDS), "an RDB file cannot hold topics"),
-            new Omission(
-                    Mechanism.EXPORT,
-                    Set.of(SETTINGS, IDEMPOTENCY_KEYS, NONCES, REQUEST_USAGE, QUEUE_USAGE, TOPIC_USAGE),
-                    "the importing database keeps its own"));
-
     private final Map<StateKind, JsonNode> expected = new EnumMap<>(StateKind.class);
     private Path folder;
     private HttpServer receiver;
@@ -103,6 +59,7 @@ final class EveryStateIT {
 
     @BeforeAll
     void fill(@TempDir Path temporary) throws Exception {
+        StateTable.assertCoversEveryPart(AllCommands.TABLE);
         folder = temporary;
         receiver = DatabaseProbe.startReceiver();
         ClusterPlan plan = new ClusterPlan(List.of("us", "west"), 1, 0, "")
@@ -144,10 +101,7 @@ final class EveryStateIT {
         SoftAssertions softly = new SoftAssertions();
         expected.forEach((kind, original) -> {
             Object found = copy.read(kind.reads());
-            List<String> reasons = OMISSIONS.stream()
-                    .filter(row -> row.mechanism() == mechanism && row.kinds().contains(kind))
-                    .map(Omission::reason)
-                    .toList();
+            List<String> reasons = StateTable.reasonsToOmit(kind, mechanism);
             if (reasons.isEmpty()) {
                 softly.assertThat(found).as("%s after %s", kind, mechanism).isEqualTo(original);
             } else if (kind != NONCES || System.nanoTime() - startNanos < NONCE_LIFETIME.toNanos()) {

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.node;
+package io.meridian.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
+import io.meridian.cluster.DatabaseProbe;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.StateKind;
 import io.meridian.metadata.HostPort;
-import io.meridian.server.demo.FreePorts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.DatabaseProbe;
-import io.meridian.server.testing.DatabaseProbe.Ports;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.ServerProcess;
-import io.meridian.server.testing.StateKind;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -43,7 +42,7 @@ final class ReleaseRecorder {
     private static final String WEST = "west-1";
 
     private final Map<String, String> configurations = new HashMap<>();
-    private final Map<String, Ports> ports = new HashMap<>();
+    private final Map<String, DatabaseProbe.Ports> ports = new HashMap<>();
     private final Map<String, ManagementClient> admins = new HashMap<>();
     private final Map<String, ServerProcess> running = new HashMap<>();
     private final ObjectNode expected = MAPPER.createObjectNode();
@@ -153,7 +152,7 @@ final class ReleaseRecorder {
                 String text = cluster.configuration(node);
                 Map<String, String> urls = new HashMap<>();
                 for (String port : List.of("rest", "admin", "console")) {
-                    String address = "127.0.0.1:" + FreePorts.next();
+                    String address = "127.0.0.1:" + Ports.next();
                     text = text.replace(port + ": 127.0.0.1:0", port + ": " + address);
                     urls.put(port, "http://" + address);
                 }
@@ -162,7 +161,7 @@ final class ReleaseRecorder {
                 admins.put(node, new ManagementClient(url(urls, "admin"), Map.of("Authorization", "Bearer none")));
                 ports.put(
                         node,
-                        new Ports(
+                        new DatabaseProbe.Ports(
                                 new InetSocketAddress(resp.host(), resp.port()),
                                 url(urls, "rest"),
                                 url(urls, "console"),

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.node;
+package io.meridian.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.DatabaseProbe;
+import io.meridian.cluster.DatabaseProbe.Ports;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.ReleasedData;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.server.CommandLines;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.DatabaseProbe;
-import io.meridian.server.testing.DatabaseProbe.Ports;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Program;
+import io.meridian.server.node.StartException;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.info;
+package io.meridian.tenancy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Rest;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.cluster.Tenants;
 import io.meridian.proto.DatabaseRecord;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Rest;
-import io.meridian.server.testing.RunningCluster;
-import io.meridian.server.testing.Tenants;
+import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;

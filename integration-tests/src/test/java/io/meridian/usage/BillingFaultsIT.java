@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.usage;
+package io.meridian.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.usage.ActivityRecorder;
 import io.meridian.control.usage.ClusterStatistics.Statistics;
@@ -18,13 +24,7 @@ import io.meridian.router.quota.Metering;
 import io.meridian.server.node.Serving;
 import io.meridian.server.node.StartException;
 import io.meridian.server.node.UsageParts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.usage;
+package io.meridian.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.server.node.StartException;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.usage;
+package io.meridian.usage;
 
+import io.meridian.cluster.LocalCluster;
 import io.meridian.server.metrics.TenantMetrics;
-import io.meridian.server.testing.LocalCluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

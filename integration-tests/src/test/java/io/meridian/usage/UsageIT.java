@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.usage;
+package io.meridian.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.usage.ActivitySample.Commands;
 import io.meridian.control.usage.ClusterStatistics.Statistics;
 import io.meridian.control.usage.DatabaseUsage;
@@ -18,14 +24,8 @@ import io.meridian.router.stats.ActivityCounts;
 import io.meridian.server.CommandLines;
 import io.meridian.server.node.StartException;
 import io.meridian.server.node.UsageParts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

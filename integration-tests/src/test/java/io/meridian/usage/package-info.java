@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+/** Usage, billing and statistics. */
 @NullMarked
-package io.meridian.control.backup;
+package io.meridian.usage;
 
 import org.jspecify.annotations.NullMarked;

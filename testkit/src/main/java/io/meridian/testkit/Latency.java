@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.chaos.network;
+package io.meridian.testkit;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;

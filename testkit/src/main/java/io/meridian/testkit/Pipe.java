@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.chaos.network;
+package io.meridian.testkit;
 
+import io.meridian.testkit.Link.Action;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.util.Arrays;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /** One direction of one connection: reads bytes, delays them as the link requires, and writes them. */
 final class Pipe {
     private static final int CHUNK_BYTES = 32 * 1024;
-
-    /** The maximum number of chunks in flight: 8 MiB, like the kernel's buffers on a long-distance link. */
-    private static final int CHUNKS_MAX = 256;
 
     /** Bytes and their arrival time. An empty chunk marks the end of the stream. */
     private static final class Chunk {
@@ -30,15 +29,19 @@ final class Pipe {
         }
     }
 
-    private final BlockingQueue<Chunk> inFlight = new ArrayBlockingQueue<>(CHUNKS_MAX);
+    private final BlockingQueue<Chunk> inFlight;
     private final Socket from;
     private final Socket to;
     private final Link link;
+
+    /** Why the stream has ended; {@code FORWARD} if the sender ended it. */
+    private volatile Action action = Action.FORWARD;
 
     private Pipe(Socket from, Socket to, Link link) {
         this.from = from;
         this.to = to;
         this.link = link;
+        this.inFlight = new LinkedBlockingQueue<>(link.chunksMax());
     }
 
     /** Forwards all bytes, and then the end of the stream. Blocks. */
@@ -57,9 +60,14 @@ final class Pipe {
         try {
             byte[] buffer = new byte[CHUNK_BYTES];
             for (int count = receive(buffer); count >= 0; count = receive(buffer)) {
-                inFlight.put(new Chunk(Arrays.copyOf(buffer, count), link.arrivalNanos(count)));
+                byte[] bytes = Arrays.copyOf(buffer, count);
+                action = link.actionFor(bytes);
+                if (action != Action.FORWARD) {
+                    break;
+                }
+                inFlight.put(new Chunk(bytes, link.admit(count)));
             }
-            inFlight.put(new Chunk(new byte[0], 0));
+            inFlight.put(new Chunk(new byte[0], link.admit(0)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -76,22 +84,41 @@ final class Pipe {
 
     private void write() throws InterruptedException {
         boolean isWritable = true;
-        for (Chunk chunk = inFlight.take(); !chunk.isEnd(); chunk = inFlight.take()) {
-            for (long left = chunk.arrivalNanos - System.nanoTime();
-                    left > 0;
-                    left = chunk.arrivalNanos - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-            }
-            link.await();
+        for (Chunk chunk = nextArrival(); !chunk.isEnd(); chunk = nextArrival()) {
             // Keep draining after a failed write. The sender learns of the close from the other direction.
             isWritable = isWritable && send(chunk.bytes);
         }
-        link.await();
         try {
-            to.shutdownOutput();
-        } catch (IOException closed) {
-            // The receiver has already closed the connection.
-            return;
+            if (action == Action.FORWARD) {
+                to.shutdownOutput();
+            } else {
+                disconnect();
+            }
+        } catch (IOException _) {
+            // The other end has already closed the connection.
+        }
+    }
+
+    private Chunk nextArrival() throws InterruptedException {
+        Chunk chunk = inFlight.take();
+        while (chunk.arrivalNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(chunk.arrivalNanos - System.nanoTime());
+        }
+        link.await();
+        return chunk;
+    }
+
+    /** Closes the sender's side first, so that the sender has been told by the time the receiver notices. */
+    private void disconnect() throws IOException {
+        try (to;
+                from) {
+            if (action == Action.RESET) {
+                // Java would otherwise send a FIN before it closes the socket.
+                from.setSoLinger(true, 0);
+            } else if (action == Action.DRAIN) {
+                from.shutdownOutput();
+                from.getInputStream().transferTo(OutputStream.nullOutputStream());
+            }
         }
     }
 

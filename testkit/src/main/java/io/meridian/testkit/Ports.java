@@ -1,26 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.bench.system;
+package io.meridian.testkit;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Allocates ports below the ephemeral range, so that a restarted server finds its ports still free. */
+/**
+ * Allocates ports for servers that start later, or restart.
+ *
+ * <p>The kernel uses ports from 32768 up for outgoing connections, so one of those could be taken while its server is
+ * down. These ports are lower.
+ *
+ * <p>No port is handed out twice, even across processes: each holds the loopback UDP port of the same number until it
+ * exits. {@code meridian demo} reserves its ports in the same way, so it does not take these either.
+ */
 public final class Ports {
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_000;
-    private static final int TRIES = 1000;
+    private static final int TRIES = 10_000;
     // Referenced here so that garbage collection does not close them.
     private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
 
     private Ports() {}
 
-    /** Returns a free loopback port; no port is returned twice. */
+    /** Returns a port on which nothing is listening. */
     public static int next() {
         return first(1);
     }
@@ -38,14 +46,16 @@ public final class Ports {
 
     private static boolean claimAll(int first, int count) {
         for (int port = first; port < first + count; port++) {
-            if (!claim(port) || !isFree(port)) {
+            // Some servers listen on all addresses, and only Linux lets such a probe notice a loopback listener.
+            if (!claim(port)
+                    || !isFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                    || !isFree(new InetSocketAddress(port))) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Holds the UDP port with the same number until this process exits, as a cross-process reservation. */
     private static boolean claim(int port) {
         try {
             return CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
@@ -54,10 +64,11 @@ public final class Ports {
         }
     }
 
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    private static boolean isFree(InetSocketAddress address) {
+        try (Socket probe = new Socket()) {
+            // Otherwise a port with connections in TIME_WAIT would count as taken. The servers set this too.
+            probe.setReuseAddress(true);
+            probe.bind(address);
             return true;
         } catch (IOException taken) {
             return false;

@@ -1,30 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.testing;
+package io.meridian.testkit;
 
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
-/** An external program that a test runs to completion. */
+/**
+ * An external program that runs to completion.
+ *
+ * <p>The {@code require} methods find a program for a test, and report its absence to {@link Prerequisites#missing}.
+ */
 public record Program(Path path) {
-    private static final long SECONDS_MAX = 120;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Path SOURCES = Path.of("src", "test");
 
     /** The exit status, and standard output and error combined. */
     public record Result(int status, String output) {}
 
     /**
-     * Finds a program on the PATH. If it is missing, skips the test with a message, or fails it when CI=true.
+     * Finds a program on the PATH.
      *
      * @param from how to install the program
      */
@@ -35,16 +40,16 @@ public record Program(Path path) {
                 .filter(Files::isExecutable)
                 .findFirst();
         if (found.isEmpty()) {
-            skip("there is no " + name + " (" + from + ")");
+            Prerequisites.missing("there is no " + name + " (" + from + ")");
         }
         return new Program(found.orElseThrow());
     }
 
     /** Returns a program that {@code build/fetch} installs below the project's target folder. */
     public static Program requireFetched(String name, String relativePath) {
-        Path program = Path.of("..", "target").resolve(relativePath);
+        Path program = SourceTree.ROOT.resolve("target").resolve(relativePath);
         if (!Files.isExecutable(program)) {
-            skip("there is no " + program.getFileName() + " (build/fetch " + name + ")");
+            Prerequisites.missing("there is no " + program.getFileName() + " (build/fetch " + name + ")");
         }
         return new Program(program);
     }
@@ -53,7 +58,7 @@ public record Program(Path path) {
     public static Program requirePython(String module, String from) {
         Program python = new Program(Path.of("/usr/bin/python3"));
         if (!Files.isExecutable(python.path()) || python.run(Map.of(), "", "-c", "import " + module).status != 0) {
-            skip("/usr/bin/python3 has no module " + module + " (" + from + ")");
+            Prerequisites.missing("/usr/bin/python3 has no module " + module + " (" + from + ")");
         }
         return python;
     }
@@ -67,19 +72,10 @@ public record Program(Path path) {
     public static Program requireNode(Path folder) {
         Program node = require("node", "apt install nodejs npm");
         if (!Files.isDirectory(folder.resolve("node_modules"))) {
-            Path fromRoot = Path.of("server").resolve(folder).normalize();
-            skip("the npm packages are not installed (npm ci in " + fromRoot + ")");
+            Path fromRoot = SourceTree.ROOT.relativize(folder.toAbsolutePath().normalize());
+            Prerequisites.missing("the npm packages are not installed (npm ci in " + fromRoot + ")");
         }
         return node;
-    }
-
-    private static void skip(String reason) {
-        String text = "LEFT OUT: client tests: " + reason;
-        if ("true".equals(System.getenv("CI"))) {
-            throw new AssertionError(text);
-        }
-        System.err.println(text);
-        Assumptions.abort(text);
     }
 
     /** Runs a script from this module's test sources, and fails unless it reports that all its checks passed. */
@@ -104,23 +100,69 @@ public record Program(Path path) {
     public Result run(Map<String, String> environment, byte[] input, String... arguments) {
         List<String> command = new ArrayList<>(List.of(path.toString()));
         command.addAll(List.of(arguments));
+        return run(builder(command, environment), input, TIMEOUT);
+    }
+
+    /** Runs a command without input, and kills it after two minutes. */
+    public static Result run(List<String> command, Map<String, String> environment) {
+        return run(builder(command, environment), TIMEOUT);
+    }
+
+    /** Runs a command in a folder; throws IOException with its output if it fails. */
+    public static void runIn(Path folder, String... command) throws IOException {
+        Result result;
         try {
-            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-            builder.environment().putAll(environment);
-            Process process = builder.start();
-            Thread writer = Thread.ofVirtual().start(() -> write(process, input));
-            Thread watchdog = Thread.ofVirtual().start(() -> killOnTimeout(process));
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            int status = process.waitFor();
-            writer.join();
-            watchdog.join();
-            return new Result(status, output);
-        } catch (IOException failed) {
-            throw new java.io.UncheckedIOException(failed);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", interrupted);
+            result = run(builder(List.of(command), Map.of()).directory(folder.toFile()), TIMEOUT);
+        } catch (UncheckedIOException notStarted) {
+            throw notStarted.getCause();
         }
+        if (result.status() != 0) {
+            throw new IOException(
+                    String.join(" ", command) + " failed: " + result.output().strip());
+        }
+    }
+
+    /** Runs a program without input, and kills it and its descendants after the timeout. */
+    public static Result run(ProcessBuilder program, Duration timeout) {
+        return run(program, new byte[0], timeout);
+    }
+
+    /** Prepares a command with these variables added. It inherits none that would configure Meridian or etcd. */
+    public static ProcessBuilder builder(List<String> command, Map<String, String> environment) {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("MERIDIAN_") || name.startsWith("ETCD_"));
+        builder.environment().putAll(environment);
+        return builder;
+    }
+
+    private static Result run(ProcessBuilder program, byte[] input, Duration timeout) {
+        Process process;
+        try {
+            process = program.redirectErrorStream(true).start();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        // Platform threads, because a virtual thread that blocks on a pipe occupies its carrier.
+        Thread.ofPlatform().daemon().start(() -> write(process, input));
+        CompletableFuture<String> output = CompletableFuture.supplyAsync(
+                () -> read(process), Thread.ofPlatform().daemon()::start);
+        try {
+            if (!process.waitFor(timeout)) {
+                kill(process);
+            }
+            return new Result(process.waitFor(), output.join());
+        } catch (InterruptedException interrupted) {
+            kill(process);
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted during " + String.join(" ", program.command()), interrupted);
+        }
+    }
+
+    /** A surviving descendant would keep the output open. */
+    private static void kill(Process process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the output while it is being read
+        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 
     private static void write(Process process, byte[] input) {
@@ -131,14 +173,11 @@ public record Program(Path path) {
         }
     }
 
-    private static void killOnTimeout(Process process) {
+    private static String read(Process process) {
         try {
-            if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException interrupted) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.bench.system;
+package io.meridian.testkit;
 
 /** Thrown when a server process has exited unexpectedly; the message includes the tail of its log. */
 public final class ServerExitedException extends IllegalStateException {

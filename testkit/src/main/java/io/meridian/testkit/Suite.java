@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.testing;
+package io.meridian.testkit;
 
 import java.util.stream.LongStream;
 

@@ -1,45 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.chaos.network;
+package io.meridian.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A TCP proxy that accepts one node's connections to another, and forwards their bytes over two links. */
-final class TcpProxy implements AutoCloseable {
-    private static final int BACKLOG = 64;
+/** A TCP proxy that forwards the bytes of its connections over two {@link Link}s, one for each direction. */
+public final class TcpProxy implements AutoCloseable {
+    /** An edge opens a connection for each of its clients, hundreds at once. */
+    private static final int BACKLOG = 1024;
 
     private final ServerSocket listener;
-    private final Address target;
+    private final InetSocketAddress target;
     private final Link outbound;
     private final Link inbound;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-    private TcpProxy(ServerSocket listener, Address target, Link outbound, Link inbound) {
+    private TcpProxy(ServerSocket listener, InetSocketAddress target, Link outbound, Link inbound) {
         this.listener = listener;
         this.target = target;
         this.outbound = outbound;
         this.inbound = inbound;
     }
 
-    static TcpProxy open(InetSocketAddress at, Address target, Link outbound, Link inbound) throws IOException {
+    /** Opens a proxy on a free loopback port. */
+    public static TcpProxy open(InetSocketAddress target, Link outbound, Link inbound) {
+        try {
+            return open(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.next()), target, outbound, inbound);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public static TcpProxy open(InetSocketAddress at, InetSocketAddress target, Link outbound, Link inbound)
+            throws IOException {
         TcpProxy proxy =
                 new TcpProxy(new ServerSocket(at.getPort(), BACKLOG, at.getAddress()), target, outbound, inbound);
         Thread.ofVirtual().name("proxy to " + target).start(proxy::accept);
         return proxy;
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
     /** The link from the callers to the target. */
-    Link outbound() {
+    public Link outbound() {
         return outbound;
+    }
+
+    /** The TCP payload bytes that both links have carried so far, excluding TCP and IP headers. */
+    public long bytes() {
+        return outbound.totalBytes() + inbound.totalBytes();
     }
 
     private void accept() {
@@ -54,16 +72,17 @@ final class TcpProxy implements AutoCloseable {
                 }
             }
         }
+        closeConnections(); // one may have been accepted during the close
     }
 
-    /** Connects to the real node. The caller is already connected, but gets nothing while either direction is cut. */
+    /** Connects to the target. The caller is already connected, but gets nothing while either direction is cut. */
     private void connect(Socket caller) {
         Socket callee = new Socket();
         open.add(callee);
         try {
             outbound.await();
             inbound.await();
-            callee.connect(new InetSocketAddress(target.host(), target.port()));
+            callee.connect(target);
             caller.setTcpNoDelay(true);
             callee.setTcpNoDelay(true);
         } catch (IOException refused) {
@@ -110,7 +129,7 @@ final class TcpProxy implements AutoCloseable {
     }
 
     /** Closes all open connections. */
-    void closeConnections() {
+    public void closeConnections() {
         open.forEach(TcpProxy::closeQuietly);
     }
 }

@@ -84,7 +84,7 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "ROW",
             completionCandidates = Row.Names.class,
             description = "Measure only these rows: ${COMPLETION-CANDIDATES}. The names from cold-start on are "
-                    + "groups of rows; docs/benchmarks.md describes them.")
+                    + "groups of rows; bench/README.md describes them.")
     private List<String> only = new ArrayList<>();
 
     @Option(
@@ -150,6 +150,13 @@ public final class CompareCommand implements Callable<Integer> {
             description = "Also write the tables to a file, between its markers if it exists.")
     private @Nullable Path markdown;
 
+    @Option(
+            names = "--summary",
+            paramLabel = "FILE",
+            description = "Also write one short table, which marks each loss and each missed target, to a file, "
+                    + "between its markers if it exists.")
+    private @Nullable Path summary;
+
     @Option(names = "--chart", paramLabel = "FILE", description = "Also write the results as an SVG bar chart.")
     private @Nullable Path chart;
 
@@ -202,10 +209,14 @@ public final class CompareCommand implements Callable<Integer> {
         }
 
         ComparisonReport report = report(plan, recorder);
-        String text = report.markdown(heading(plan, recorder, hardware));
+        String heading = heading(plan, recorder, hardware);
+        String text = report.markdown(heading);
         print(text);
         if (markdown != null) {
             MarkedSection.write(markdown, text);
+        }
+        if (summary != null) {
+            MarkedSection.write(summary, new Report(plan, recorder.figures(), recorder.failures()).summary(heading));
         }
         if (chart != null) {
             List<String> caption = Stream.of(hardware, recorder.validity(rounds), sizeWarning(plan))
@@ -244,8 +255,9 @@ public final class CompareCommand implements Callable<Integer> {
         if (isInTurns && beside != null) {
             throw new ParameterException(spec.commandLine(), "--beside always takes turns; omit --in-turns");
         }
-        if (beside != null && (chart != null || !peers.isEmpty())) {
-            throw new ParameterException(spec.commandLine(), "--beside cannot be combined with --chart or --peers");
+        if (beside != null && (summary != null || chart != null || !peers.isEmpty())) {
+            throw new ParameterException(
+                    spec.commandLine(), "--beside cannot be combined with --summary, --chart or --peers");
         }
         Set<Peer> selected = selectedPeers();
         List<Row> rows = rows();

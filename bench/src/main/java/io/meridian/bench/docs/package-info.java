@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Summarizes measured results, and writes them into the documentation pages.
+ * Summarizes measured results, and writes them into Markdown files, such as those in bench/results.
  *
  * <p>Start reading at {@link io.meridian.bench.docs.MarkedSection}.
  */

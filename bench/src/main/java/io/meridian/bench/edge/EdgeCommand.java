@@ -3,6 +3,7 @@ package io.meridian.bench.edge;
 
 import io.meridian.bench.table.Results;
 import io.meridian.bench.table.TableRun;
+import io.meridian.bench.table.Workspace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -11,10 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code bin/meridian bench edge}. */
 @Command(
@@ -27,9 +25,6 @@ import picocli.CommandLine.Spec;
             TableRun.EXIT_STATUS_HELP
         })
 public final class EdgeCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--only",
@@ -85,20 +80,17 @@ public final class EdgeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (warmUpSeconds < 0
-                || IntStream.of(keys, cacheMebibytes, rounds, seconds, writes, zipfSeconds)
-                        .anyMatch(n -> n < 1)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--warm-up must be at least 0, and all other numbers at least 1");
-        }
+        table.require(
+                warmUpSeconds >= 0
+                        && IntStream.of(keys, cacheMebibytes, rounds, seconds, writes, zipfSeconds)
+                                .allMatch(n -> n >= 1),
+                "--warm-up must be at least 0, and all other numbers at least 1");
         return table.run(Column.TABLE, this::measure);
     }
 
-    private void measure(Results results) throws IOException, InterruptedException {
+    private void measure(Workspace workspace, Results results) throws IOException, InterruptedException {
         Setup setup = new Setup(
-                table.launcher(),
-                table.folder(),
-                table.javaOpts(),
+                workspace,
                 keys,
                 cacheMebibytes,
                 rounds,

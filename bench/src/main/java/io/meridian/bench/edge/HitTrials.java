@@ -115,6 +115,11 @@ record HitTrials(Setup setup, EdgeServer edge) {
 
     private Result rest(Contender system, Duration time) throws IOException, InterruptedException {
         Wrk.Shape shape = new Wrk.Shape(Wrk.Form.SINGLE, CONNECTIONS, setup.keys(), 1);
-        return Wrk.run(system.restPort(), system.target().token(), shape, time, setup.folder());
+        return Wrk.run(
+                system.restPort(),
+                system.target().token(),
+                shape,
+                time,
+                setup.workspace().folder());
     }
 }

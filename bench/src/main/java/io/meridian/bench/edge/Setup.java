@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.edge;
 
-import java.nio.file.Path;
+import io.meridian.bench.table.Workspace;
 import java.time.Duration;
 
 /**
  * What all trials of a run share.
  *
- * @param launcher the distribution's {@code bin/meridian}
- * @param folder has the servers' files
  * @param keys the number of keys in the trials of hits and of the hit rate
  * @param turn how long one load of hits runs on one system
  * @param warmUp the longest warm-up of one system
@@ -16,9 +14,7 @@ import java.time.Duration;
  * @param zipf how long the hit rate is measured, after half as long for filling the caches
  */
 record Setup(
-        Path launcher,
-        Path folder,
-        String javaOpts,
+        Workspace workspace,
         int keys,
         int cacheMebibytes,
         int rounds,

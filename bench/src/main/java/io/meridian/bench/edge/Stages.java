@@ -26,21 +26,24 @@ record Stages(Setup setup, MeridianRegion region, EdgeServer edge, Results resul
         results.announce("starting three voters, a replica and an edge");
         try (SimulatedWan wan = new SimulatedWan();
                 MeridianRegion region = MeridianRegion.startWithLearner(
-                        SimulatedWan.SECOND, wan, setup.launcher(), setup.folder(), setup.javaOpts());
+                        SimulatedWan.SECOND,
+                        wan,
+                        setup.workspace().launcher(),
+                        setup.workspace().folder(),
+                        setup.workspace().javaOpts());
                 EdgeServer edge = new EdgeServer(
                         origin(region, wan),
                         setup.cacheMebibytes(),
-                        setup.launcher(),
-                        setup.folder(),
-                        setup.javaOpts())) {
+                        setup.workspace().launcher(),
+                        setup.workspace().folder(),
+                        setup.workspace().javaOpts())) {
             edge.awaitReady();
             Stages stages = new Stages(setup, region, edge, results);
             for (Part part : parts.stream().sorted().toList()) {
                 stages.measure(part);
             }
             region.requireAlive();
-            if (!setup.javaOpts().isEmpty()) {
-                // A profiler writes its recording only at a graceful stop.
+            if (setup.workspace().isProfiled()) {
                 edge.stop();
                 region.stop();
             }

@@ -2,6 +2,10 @@
 package io.meridian.bench.geo;
 
 import io.meridian.bench.system.MeridianRegion;
+import io.meridian.testkit.Link;
+import io.meridian.testkit.TcpProxy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +29,7 @@ public final class SimulatedWan implements MeridianRegion.Network, AutoCloseable
 
     private record Route(Set<String> regions, int port) {}
 
-    private final Map<Route, DelayProxy> proxies = new HashMap<>();
+    private final Map<Route, TcpProxy> proxies = new HashMap<>();
 
     public static int roundTripMillis(String one, String other) {
         return Objects.requireNonNull(ROUND_TRIP_MILLIS.get(Set.of(one, other)));
@@ -37,7 +41,10 @@ public final class SimulatedWan implements MeridianRegion.Network, AutoCloseable
             return port;
         }
         Duration oneWay = Duration.ofMillis(roundTripMillis(fromRegion, toRegion) / 2);
-        return proxies.computeIfAbsent(new Route(Set.of(fromRegion, toRegion), port), _ -> new DelayProxy(port, oneWay))
+        InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        return proxies.computeIfAbsent(
+                        new Route(Set.of(fromRegion, toRegion), port),
+                        _ -> TcpProxy.open(target, Link.delayed(oneWay), Link.delayed(oneWay)))
                 .port();
     }
 
@@ -51,6 +58,6 @@ public final class SimulatedWan implements MeridianRegion.Network, AutoCloseable
 
     @Override
     public void close() {
-        proxies.values().forEach(DelayProxy::close);
+        proxies.values().forEach(TcpProxy::close);
     }
 }

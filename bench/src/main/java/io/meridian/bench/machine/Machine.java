@@ -47,8 +47,8 @@ public final class Machine {
                     processTree(processes, ProcessHandle.current().pid())) {
                 ours += process.ownTicks() + process.waitedTicks();
             }
-            String total = firstLine(PROC.resolve("stat"));
-            return new Reading(System.nanoTime(), MachineTimes.parse(total), ours, serverTicks);
+            MachineTimes total = MachineTimes.parse(firstLine(PROC.resolve("stat")));
+            return new Reading(System.nanoTime(), total.ofProcesses(processes.values()), ours, serverTicks);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read this machine's CPU times", e);
         }

@@ -2,7 +2,7 @@
 package io.meridian.bench.queue;
 
 import io.meridian.bench.docs.Samples;
-import io.meridian.bench.system.Await;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,7 @@ sealed interface Contender extends AutoCloseable permits MeridianQueue, BullQueu
 
     /** Waits until the queue has recorded every delivery, after which no duplicate can follow. */
     default void awaitEmpty() throws InterruptedException {
-        Await.until(column().title() + " to be empty", Duration.ofMinutes(2), () -> unfinished() == 0);
+        Await.retry(column().title() + " to be empty", Duration.ofMinutes(2), () -> unfinished() == 0);
     }
 
     @Override

@@ -15,7 +15,11 @@ record MeridianQueue(Column column, MeridianRegion region, Script producer) impl
 
     static MeridianQueue start(Setup setup, Column column, int voters) throws IOException, InterruptedException {
         MeridianRegion region = MeridianRegion.startWithSettings(
-                voters, SETTINGS, setup.launcher(), setup.folderOf(column), setup.javaOpts());
+                voters,
+                SETTINGS,
+                setup.workspace().launcher(),
+                setup.folderOf(column),
+                setup.workspace().javaOpts());
         try {
             return new MeridianQueue(
                     column,

@@ -3,6 +3,7 @@ package io.meridian.bench.queue;
 
 import io.meridian.bench.table.Results;
 import io.meridian.bench.table.TableRun;
+import io.meridian.bench.table.Workspace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -11,10 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code bin/meridian bench queue}. */
 @Command(
@@ -30,9 +28,6 @@ import picocli.CommandLine.Spec;
 public final class QueueCommand implements Callable<Integer> {
     private static final int MESSAGES_MIN = 500;
     private static final int MESSAGES_MAX = 1_000_000;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--only",
@@ -101,34 +96,22 @@ public final class QueueCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
-        if (messages < MESSAGES_MIN || messages > MESSAGES_MAX) {
-            throw new ParameterException(
-                    spec.commandLine(), "--messages must be from " + MESSAGES_MIN + " to " + MESSAGES_MAX);
-        }
-        if (delayed < 1 || seconds < 1 || rounds < 1 || warmUpSeconds < 0) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--delayed, --seconds and --rounds must be at least 1, and --warm-up at least 0");
-        }
+        table.require(
+                messages >= MESSAGES_MIN && messages <= MESSAGES_MAX,
+                "--messages must be from " + MESSAGES_MIN + " to " + MESSAGES_MAX);
+        table.require(
+                delayed >= 1 && seconds >= 1 && rounds >= 1 && warmUpSeconds >= 0,
+                "--delayed, --seconds and --rounds must be at least 1, and --warm-up at least 0");
         // Leave out the systems that no selected part measures.
         columns = columns.stream()
                 .filter(column -> parts.stream().anyMatch(part -> part.measures(column)))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Column.class)));
-        if (columns.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "none of these parts measures any of these systems");
-        }
+        table.require(!columns.isEmpty(), "none of these parts measures any of these systems");
     }
 
-    private void measure(Results results) throws IOException, InterruptedException {
+    private void measure(Workspace workspace, Results results) throws IOException, InterruptedException {
         Setup setup = new Setup(
-                table.root(),
-                table.folder(),
-                table.javaOpts(),
-                messages,
-                delayed,
-                Duration.ofSeconds(seconds),
-                rounds,
-                Duration.ofSeconds(warmUpSeconds));
+                workspace, messages, delayed, Duration.ofSeconds(seconds), rounds, Duration.ofSeconds(warmUpSeconds));
         Stages stages = new Stages(setup, parts, results);
         try (stages) {
             stages.run(columns);

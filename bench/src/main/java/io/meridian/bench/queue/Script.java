@@ -30,7 +30,10 @@ final class Script implements AutoCloseable {
     static Script start(Setup setup, String name, Object... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "node",
-                setup.root().resolve("bench/src/main/js/" + name + ".mjs").toString()));
+                setup.workspace()
+                        .root()
+                        .resolve("bench/src/main/js/" + name + ".mjs")
+                        .toString()));
         Stream.of(arguments).forEach(argument -> command.add(argument.toString()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         // These could point the SDK at another service.

@@ -97,8 +97,7 @@ final class Stages implements AutoCloseable {
             measure(Part.FAULTS, queue, () -> faults.kill(meridian));
         }
         measure(Part.WAITING, queue, () -> delayed.waiting(queue));
-        if (queue instanceof MeridianQueue meridian && !setup.javaOpts().isEmpty()) {
-            // A profiler writes its recording only at a graceful stop.
+        if (queue instanceof MeridianQueue meridian && setup.workspace().isProfiled()) {
             meridian.region().stop();
         }
     }

@@ -3,6 +3,9 @@ package io.meridian.bench.system;
 
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +70,7 @@ public final class DemoCluster implements AutoCloseable {
             for (int region = 0; region < REGIONS; region++) {
                 for (int node = 0; node < NODES; node++) {
                     int port = resp + REGION_PORTS * region + node;
-                    Await.until("the demo on port " + port, START_TIMEOUT, () -> {
+                    Await.retry("the demo on port " + port, START_TIMEOUT, () -> {
                         demo.process.requireAlive();
                         return answers(port);
                     });

@@ -3,6 +3,7 @@ package io.meridian.bench.system;
 
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ public enum Disk {
         try (InputStream source = Objects.requireNonNull(Disk.class.getResourceAsStream(SOURCE))) {
             Files.write(folder.resolve(SOURCE), source.readAllBytes());
         }
-        Programs.run(
+        Program.runIn(
                 folder,
                 COMPILER,
                 SOURCE,

@@ -3,6 +3,9 @@ package io.meridian.bench.system;
 
 import io.meridian.bench.client.Http;
 import io.meridian.bench.client.Target;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +45,7 @@ public final class EdgeServer implements AutoCloseable {
     }
 
     public void awaitReady() throws InterruptedException {
-        Await.until("the edge to be ready", READY_TIMEOUT, () -> {
+        Await.retry("the edge to be ready", READY_TIMEOUT, () -> {
             process.requireAlive();
             return Http.isOk(admin, "/readyz");
         });

@@ -7,6 +7,9 @@ import io.meridian.bench.client.Target;
 import io.meridian.bench.etcd.MaintenanceGrpc;
 import io.meridian.bench.etcd.StatusRequest;
 import io.meridian.bench.etcd.StatusResponse;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +72,7 @@ public final class EtcdCluster implements AutoCloseable {
 
     private static int leaderAmong(List<ServerProcess> processes, List<Integer> ports) throws InterruptedException {
         int[] leader = new int[1];
-        Await.until("an etcd leader", START_TIMEOUT, () -> {
+        Await.retry("an etcd leader", START_TIMEOUT, () -> {
             processes.forEach(ServerProcess::requireAlive);
             for (int port : ports) {
                 StatusResponse status = status(port);

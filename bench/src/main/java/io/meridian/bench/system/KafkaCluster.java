@@ -2,6 +2,9 @@
 package io.meridian.bench.system;
 
 import io.meridian.bench.client.Target;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +104,7 @@ public final class KafkaCluster implements AutoCloseable {
     private void awaitBrokers() throws InterruptedException {
         try (Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers()))) {
             DescribeClusterOptions probe = new DescribeClusterOptions().timeoutMs(PROBE_TIMEOUT_MILLIS);
-            Await.until("Kafka's brokers", START_TIMEOUT, () -> {
+            Await.retry("Kafka's brokers", START_TIMEOUT, () -> {
                 processes.forEach(ServerProcess::requireAlive);
                 return admin.describeCluster(probe).nodes().get().size() == BROKERS;
             });

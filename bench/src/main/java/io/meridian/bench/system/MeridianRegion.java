@@ -4,6 +4,10 @@ package io.meridian.bench.system;
 import io.meridian.bench.client.Http;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -356,7 +360,7 @@ public final class MeridianRegion implements AutoCloseable {
     /** Creates certificates for all nodes and adds them to the configuration files. */
     private void createCertificates() throws IOException, InterruptedException {
         Path certificates = folder.resolve("certs");
-        Programs.run(
+        Program.runIn(
                 folder,
                 launcher.toAbsolutePath().toString(),
                 "certs",
@@ -395,7 +399,7 @@ public final class MeridianRegion implements AutoCloseable {
     /** Returns once the node reports that it is ready. */
     public void awaitReady(Node node) throws InterruptedException {
         // Nodes that start together compete for the cores.
-        Await.until(node.name + " to be ready", AWAIT_TIMEOUT.multipliedBy(Math.max(1, nodes.size() / VOTERS)), () -> {
+        Await.retry(node.name + " to be ready", AWAIT_TIMEOUT.multipliedBy(Math.max(1, nodes.size() / VOTERS)), () -> {
             node.process.requireAlive();
             return Http.isOk(node.admin, "/readyz");
         });
@@ -403,7 +407,7 @@ public final class MeridianRegion implements AutoCloseable {
 
     /** Returns once a GET from the node's local replica returns this value. */
     public void awaitValue(Node node, String key, String value) throws InterruptedException {
-        Await.until(node.name + " to show " + key, AWAIT_TIMEOUT, () -> {
+        Await.retry(node.name + " to show " + key, AWAIT_TIMEOUT, () -> {
             node.process.requireAlive();
             try (RespClient client = RespClient.open(node.target().withConsistency("eventual"), TIMEOUT)) {
                 return client.call("GET", key).filter(value::equals).isPresent();
@@ -440,7 +444,7 @@ public final class MeridianRegion implements AutoCloseable {
     /** The leader of the home region's first group; waits until there is one. */
     public Node leader() throws InterruptedException {
         Node[] leader = new Node[1];
-        Await.until("a leader", AWAIT_TIMEOUT, () -> {
+        Await.retry("a leader", AWAIT_TIMEOUT, () -> {
             for (Node node : voters()) {
                 node.process.requireAlive();
                 if (groupLine(node, 0).contains("role=leader")) {
@@ -455,7 +459,7 @@ public final class MeridianRegion implements AutoCloseable {
 
     /** Returns once the node leads the given group of the home region. */
     public void awaitLeads(Node node, int group) throws InterruptedException {
-        Await.until(node.name + " to lead group " + group, AWAIT_TIMEOUT, () -> {
+        Await.retry(node.name + " to lead group " + group, AWAIT_TIMEOUT, () -> {
             node.process.requireAlive();
             return groupLine(node, group).contains("role=leader");
         });

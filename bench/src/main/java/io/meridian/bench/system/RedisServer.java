@@ -3,6 +3,9 @@ package io.meridian.bench.system;
 
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +70,7 @@ public final class RedisServer implements AutoCloseable {
                 Path.of(program).getFileName().toString(), Cores.inUse().asOnlyServer(command), environment, folder);
         RedisServer server = new RedisServer(process, port);
         try {
-            Await.until(program, START_TIMEOUT, () -> {
+            Await.retry(program, START_TIMEOUT, () -> {
                 process.requireAlive();
                 return server.call("PING").equals("PONG");
             });

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.system;
 
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +21,7 @@ public record RedisTls(int port, List<String> options) {
     public static RedisTls create(Path folder) throws IOException, InterruptedException {
         String request = " req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
                 + " -keyout key.pem -out certificate.pem";
-        Programs.run(Files.createDirectories(folder), (PROGRAM + request).split(" ", -1));
+        Program.runIn(Files.createDirectories(folder), (PROGRAM + request).split(" ", -1));
         int port = Ports.next();
         return new RedisTls(
                 port,

@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,17 +21,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Collects the samples and failures of a run, and makes its table. Not thread-safe. */
-public final class Results {
+/** A table with a row for each figure and a column for each system, whose cells are medians of samples. */
+public final class Results extends Table {
     private static final Comparator<TableRow> ROW_ORDER = Comparator.comparingInt(TableRow::ordinal);
 
     private final List<TableColumn> columns;
-    private final QuietRule quiet;
-    private final Consumer<String> progress;
-    private final long startedNanos = System.nanoTime();
     private final Map<TableRow, Map<TableColumn, Samples>> samples = new TreeMap<>(ROW_ORDER);
     private final Set<TableRow> disturbed = new HashSet<>();
-    private final List<String> failures = new ArrayList<>();
     private final StringBuilder notes = new StringBuilder();
 
     /** A measurement, which throws if a message or a record is wrong or missing. */
@@ -41,20 +36,15 @@ public final class Results {
     }
 
     public Results(List<TableColumn> columns, QuietRule quiet, Consumer<String> progress) {
+        super(quiet, progress);
         this.columns = columns;
-        this.quiet = quiet;
-        this.progress = progress;
-    }
-
-    public void announce(String step) {
-        progress.accept(String.format(Locale.ROOT, "%4.0f s  %s", Samples.millisSince(startedNanos) / 1e3, step));
     }
 
     public void measure(TableColumn column, Trial trial) throws IOException, InterruptedException {
         Reading before = Machine.read(List.of());
         Map<TableRow, Double> figures = new TreeMap<>(ROW_ORDER);
         figures.putAll(trial.run());
-        if (!quiet.accepts(before.until(Machine.read(List.of())))) {
+        if (!wasQuietSince(before)) {
             disturbed.addAll(figures.keySet());
         }
         figures.forEach((figure, value) -> {
@@ -70,20 +60,12 @@ public final class Results {
         notes.append(text);
     }
 
-    public void fail(Exception cause) {
-        String why = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-        announce("failed: " + why);
-        failures.add(why.lines().findFirst().orElse(""));
-    }
-
-    boolean hasFailures() {
-        return !failures.isEmpty();
-    }
-
-    boolean isDisturbed() {
+    @Override
+    protected boolean isDisturbed() {
         return !disturbed.isEmpty();
     }
 
+    @Override
     public boolean isMissed() {
         return samples.keySet().stream()
                 .anyMatch(figure -> figure.goals().stream()
@@ -105,22 +87,15 @@ public final class Results {
         return valueOf(figure, goal.column()).map(value -> goal.relation().holds(value, goal.limit()));
     }
 
-    /** The table in Markdown. */
-    public String table(String heading) {
-        StringBuilder text = new StringBuilder(
-                isDisturbed()
-                        ? "**Not valid as a measurement**: other processes used the machine during the marked rows. "
-                        : "");
-        text.append(heading)
-                .append(notes)
+    @Override
+    protected String body() {
+        StringBuilder text = new StringBuilder(notes)
                 .append("\n\n| figure | ")
                 .append(columns.stream().map(TableColumn::title).collect(Collectors.joining(" | ")))
                 .append(" | target | verdict |\n|---|")
                 .append("---:|".repeat(columns.size()))
                 .append("---|---|\n");
         samples.keySet().forEach(figure -> text.append(line(figure)).append('\n'));
-        failures.forEach(
-                failure -> text.append("\n**Failed**: ").append(failure).append('\n'));
         return text.toString();
     }
 

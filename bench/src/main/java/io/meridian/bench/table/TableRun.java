@@ -10,10 +10,13 @@ import io.meridian.bench.system.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that such benchmarks share, and their steps from the wait for a quiet machine to the exit status. */
@@ -38,9 +41,9 @@ public final class TableRun {
     private MeasuringOptions measuring;
 
     /** The trials of a benchmark. */
-    public interface Trials {
-        /** Runs them up to the first failure, which the table then reports. */
-        void measure(Results results) throws IOException, InterruptedException;
+    public interface Trials<T extends Table> {
+        /** Runs them up to the first failure that they do not record themselves, which the table then reports. */
+        void measure(Workspace workspace, T table) throws IOException, InterruptedException;
     }
 
     /** A run in the source tree that {@code bin/meridian} names, with the servers' files in its build folder. */
@@ -59,26 +62,28 @@ public final class TableRun {
         this.folder = this.root.resolve(folder);
     }
 
-    public Path root() {
-        return root;
+    /** Takes the options from a command that declares them itself, instead of mixing this class in. */
+    public void useOptions(CommandSpec spec, @Nullable Path markdown, MeasuringOptions measuring) {
+        this.spec = spec;
+        this.markdown = markdown;
+        this.measuring = measuring;
     }
 
-    public Path folder() {
-        return folder;
+    /** Rejects the command line with this message unless the condition holds. */
+    public void require(boolean condition, String message) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
     }
 
-    /** The distribution's {@code bin/meridian}. */
-    public Path launcher() {
-        return root.resolve("server/target/meridian/bin/meridian");
+    /** Runs trials that compare systems, prints their table, and returns the exit status. */
+    public int run(List<TableColumn> columns, Trials<Results> trials) throws IOException, InterruptedException {
+        return run((quiet, progress) -> new Results(columns, quiet, progress), trials);
     }
 
-    /** The extra JVM options for the nodes; empty if there are none. */
-    public String javaOpts() {
-        return measuring.javaOpts();
-    }
-
-    /** Runs the trials, prints their table, and returns the exit status. */
-    public int run(List<TableColumn> columns, Trials trials) throws IOException, InterruptedException {
+    /** The same for a table of any layout. */
+    public <T extends Table> int run(BiFunction<QuietRule, Consumer<String>, T> newTable, Trials<T> trials)
+            throws IOException, InterruptedException {
         QuietRule quiet = measuring.quiet();
         try {
             quiet.await();
@@ -87,14 +92,11 @@ public final class TableRun {
             return NoisyMachineException.STATUS;
         }
         Folders.delete(folder);
-        Results results = new Results(columns, quiet, this::progress);
-        try {
-            trials.measure(results);
-        } catch (IOException | RuntimeException e) {
-            results.fail(e);
-        }
+        Workspace workspace = new Workspace(root, folder, measuring.javaOpts());
+        T results = newTable.apply(quiet, this::progress);
+        results.attempt("", () -> trials.measure(workspace, results));
         results.announce("done");
-        String table = results.table(Heading.of(spec, launcher()));
+        String table = results.table(Heading.of(spec, workspace.launcher()));
         spec.commandLine().getOut().println(table);
         spec.commandLine().getOut().flush();
         boolean isRejected = results.isDisturbed() && !quiet.isForced();
@@ -102,10 +104,10 @@ public final class TableRun {
             MarkedSection.write(markdown, spec.name(), table);
         }
         if (results.hasFailures()) {
-            progress("meridian bench: the servers' logs are in " + folder);
+            progress("meridian bench: the " + results.processes() + "' logs are in " + folder);
             return 1;
         }
-        if (javaOpts().isEmpty()) {
+        if (!workspace.isProfiled()) {
             Folders.delete(folder);
         }
         return isRejected ? NoisyMachineException.STATUS : results.isMissed() ? 1 : 0;

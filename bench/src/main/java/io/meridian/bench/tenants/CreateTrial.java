@@ -4,8 +4,8 @@ package io.meridian.bench.tenants;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.docs.Relation;
 import io.meridian.bench.docs.Samples;
-import io.meridian.bench.system.Await;
 import io.meridian.bench.system.MeridianRegion.Node;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ final class CreateTrial {
             long started = System.nanoTime();
             Tenant tenant = cluster.api().create(followers.getFirst());
             trial.created.add(Samples.millisSince(started));
-            Await.until("a new database to answer on another node", TIMEOUT, () -> {
+            Await.retry("a new database to answer on another node", TIMEOUT, () -> {
                 try (RespClient client = tenant.connect(followers.getLast())) {
                     return client.call("SET", "key", "value").isPresent();
                 }

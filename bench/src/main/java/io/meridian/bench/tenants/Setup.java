@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.tenants;
 
-import java.nio.file.Path;
+import io.meridian.bench.table.Workspace;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,12 +9,11 @@ import java.util.stream.Stream;
 /**
  * What all trials of a run share.
  *
- * @param folder has a subfolder for each cluster
  * @param sizes the numbers of databases, ascending, and all above {@link #BASELINE}
  * @param time the duration of one timed load
  * @param rounds how often a start or a warm wake is measured
  */
-record Setup(Path launcher, Path folder, String javaOpts, List<Integer> sizes, Duration time, int rounds) {
+record Setup(Workspace workspace, List<Integer> sizes, Duration time, int rounds) {
     /** The number of databases that the larger numbers are compared with. */
     static final int BASELINE = 10;
 

@@ -113,9 +113,9 @@ final class Stages {
             cluster.growTo(size);
             report.measure(Part.OVERCOMMIT, new OvercommitTrial(cluster, heapMebibytes * Setup.MIB, heaps)::run);
         }
-        if (setup.javaOpts().isEmpty()) {
+        if (!setup.workspace().isProfiled()) {
             // Gigabytes, which the kernel would otherwise write out during the next measurement.
-            Folders.delete(setup.folder().resolve(name));
+            Folders.delete(setup.workspace().folder().resolve(name));
         }
     }
 }

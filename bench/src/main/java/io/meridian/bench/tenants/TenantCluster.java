@@ -4,9 +4,9 @@ package io.meridian.bench.tenants;
 import io.meridian.bench.client.Http;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.load.Workers;
-import io.meridian.bench.system.Await;
 import io.meridian.bench.system.MeridianRegion;
 import io.meridian.bench.system.MeridianRegion.Node;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,10 +48,10 @@ final class TenantCluster implements AutoCloseable {
                 MeridianRegion.startManaged(
                         voters,
                         ManagementApi.SETTING,
-                        setup.launcher(),
-                        setup.folder().resolve(name),
-                        (javaOpts + " " + setup.javaOpts()).strip()),
-                !setup.javaOpts().isEmpty());
+                        setup.workspace().launcher(),
+                        setup.workspace().folder().resolve(name),
+                        (javaOpts + " " + setup.workspace().javaOpts()).strip()),
+                setup.workspace().isProfiled());
     }
 
     MeridianRegion region() {
@@ -101,7 +101,7 @@ final class TenantCluster implements AutoCloseable {
             String before = metrics(node);
             Http.runToCompletion(node.adminPort(), "sleep?all");
             if (sum(metrics(node), SLEEPS, "") > sum(before, SLEEPS, "")) {
-                Await.until("a snapshot on " + node.name(), TIMEOUT, () -> {
+                Await.retry("a snapshot on " + node.name(), TIMEOUT, () -> {
                     region.requireAlive();
                     Thread.sleep(SNAPSHOT_POLL); // reading the metrics takes the node's time
                     return snapshots(metrics(node)) > snapshots(before);
@@ -143,7 +143,7 @@ final class TenantCluster implements AutoCloseable {
     void launch() throws IOException, InterruptedException {
         region.launch(node());
         region.awaitReady(node());
-        Await.until("the newest database to answer", TIMEOUT, () -> {
+        Await.retry("the newest database to answer", TIMEOUT, () -> {
             region.requireAlive();
             try (RespClient client = tenants.getLast().connect(node())) {
                 return !client.call("DBSIZE").orElseThrow().equals("0");

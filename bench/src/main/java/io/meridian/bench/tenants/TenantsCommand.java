@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.tenants;
 
-import io.meridian.bench.docs.Heading;
-import io.meridian.bench.docs.MarkedSection;
 import io.meridian.bench.machine.MeasuringOptions;
-import io.meridian.bench.machine.NoisyMachineException;
-import io.meridian.bench.machine.QuietRule;
-import io.meridian.bench.system.Folders;
+import io.meridian.bench.table.TableRun;
+import io.meridian.bench.table.Workspace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code bin/meridian bench tenants}. */
@@ -32,8 +28,7 @@ import picocli.CommandLine.Spec;
             "Measures nodes with 100, 1,000 and 10,000 databases against their targets: the time to create one, the "
                     + "cost of idle ones, the time to wake one, data of five times the heap, and a database beside a "
                     + "busy one. Takes about 13 minutes.",
-            "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
-                    + "disturbed the measurement."
+            TableRun.EXIT_STATUS_HELP
         })
 public final class TenantsCommand implements Callable<Integer> {
     /** Leaves room for the databases that the trials add. */
@@ -41,8 +36,7 @@ public final class TenantsCommand implements Callable<Integer> {
 
     private static final int HEAP_MEBIBYTES_MIN = 64;
 
-    private final Path launcher;
-    private final Path folder;
+    private final TableRun table;
 
     @Spec
     private CommandSpec spec;
@@ -103,72 +97,36 @@ public final class TenantsCommand implements Callable<Integer> {
     private MeasuringOptions measuring;
 
     public TenantsCommand() {
-        this(root().resolve("server/target/meridian/bin/meridian"), root().resolve("bench/target/tenants"));
+        this(new TableRun("tenants"));
     }
 
     // picocli injects the other fields.
     @SuppressWarnings("NullAway.Init")
-    TenantsCommand(Path launcher, Path folder) {
-        this.launcher = launcher;
-        this.folder = folder;
-    }
-
-    private static Path root() {
-        return Path.of(System.getProperty("meridian.root", "")).toAbsolutePath();
+    TenantsCommand(TableRun table) {
+        this.table = table;
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        table.useOptions(spec, markdown, measuring);
         checkOptions();
-        QuietRule quiet = measuring.quiet();
-        try {
-            quiet.await();
-        } catch (NoisyMachineException e) {
-            progress("meridian bench: " + e.getMessage());
-            return NoisyMachineException.STATUS;
-        }
-        Folders.delete(folder);
-        Report report = new Report(quiet, this::progress);
-        measure(report);
-        String table = report.table(Heading.of(spec, launcher));
-        spec.commandLine().getOut().println(table);
-        spec.commandLine().getOut().flush();
-        boolean isRejected = report.isDisturbed() && !quiet.isForced();
-        if (markdown != null && !isRejected) {
-            MarkedSection.write(markdown, "tenants", table);
-        }
-        if (report.hasFailures()) {
-            progress("meridian bench: the nodes' logs are in " + folder);
-            return 1;
-        }
-        if (measuring.javaOpts().isEmpty()) {
-            Folders.delete(folder);
-        }
-        return isRejected ? NoisyMachineException.STATUS : report.isMissed() ? 1 : 0;
+        return table.run(Report::new, this::measure);
     }
 
     private void checkOptions() {
-        if (sizes.stream().anyMatch(size -> size <= Setup.BASELINE || size > DATABASES_MAX)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--databases must be from " + (Setup.BASELINE + 1) + " to " + DATABASES_MAX);
-        }
-        if (seconds < 1 || rounds < 1 || wakeMebibytes < 1) {
-            throw new ParameterException(spec.commandLine(), "--seconds, --rounds and --wake-mib must be at least 1");
-        }
-        if (heapMebibytes < HEAP_MEBIBYTES_MIN || heaps <= 0 || !Double.isFinite(heaps)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--heap-mib must be at least " + HEAP_MEBIBYTES_MIN + ", and --heaps above 0");
-        }
+        table.require(
+                sizes.stream().allMatch(size -> size > Setup.BASELINE && size <= DATABASES_MAX),
+                "--databases must be from " + (Setup.BASELINE + 1) + " to " + DATABASES_MAX);
+        table.require(
+                seconds >= 1 && rounds >= 1 && wakeMebibytes >= 1,
+                "--seconds, --rounds and --wake-mib must be at least 1");
+        table.require(
+                heapMebibytes >= HEAP_MEBIBYTES_MIN && heaps > 0 && Double.isFinite(heaps),
+                "--heap-mib must be at least " + HEAP_MEBIBYTES_MIN + ", and --heaps above 0");
     }
 
-    private void measure(Report report) throws InterruptedException {
-        Setup setup = new Setup(
-                launcher,
-                folder,
-                measuring.javaOpts(),
-                List.copyOf(new TreeSet<>(sizes)),
-                Duration.ofSeconds(seconds),
-                rounds);
+    private void measure(Workspace workspace, Report report) throws InterruptedException {
+        Setup setup = new Setup(workspace, List.copyOf(new TreeSet<>(sizes)), Duration.ofSeconds(seconds), rounds);
         Stages stages = new Stages(setup, parts, report);
         if (parts.contains(Part.CREATE) || parts.contains(Part.NEIGHBOUR)) {
             report.attempt("the cluster of three nodes", stages::runOnGrowingCluster);
@@ -183,11 +141,5 @@ public final class TenantsCommand implements Callable<Integer> {
                         () -> stages.runOvercommitted(size, heapMebibytes, heaps));
             }
         }
-        report.announce("done");
-    }
-
-    private void progress(String line) {
-        spec.commandLine().getErr().println(line);
-        spec.commandLine().getErr().flush();
     }
 }

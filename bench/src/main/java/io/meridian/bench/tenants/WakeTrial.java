@@ -36,7 +36,10 @@ final class WakeTrial {
         RedisServer redis;
         try {
             redis = RedisServer.start(
-                    "redis-server", REDIS_OPTIONS, "no", setup.folder().resolve("redis"));
+                    "redis-server",
+                    REDIS_OPTIONS,
+                    "no",
+                    setup.workspace().folder().resolve("redis"));
         } catch (IOException notInstalled) {
             return false;
         }

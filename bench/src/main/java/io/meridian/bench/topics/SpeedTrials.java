@@ -94,10 +94,11 @@ record SpeedTrials(Setup setup) {
 
     /** Writes out the page cache, so that no measurement pays for what an earlier one has left unsynced. */
     private void syncDisks() throws IOException, InterruptedException {
-        Process sync =
-                new ProcessBuilder("sync", "--file-system", setup.folder().toString()).start();
+        Process sync = new ProcessBuilder(
+                        "sync", "--file-system", setup.workspace().folder().toString())
+                .start();
         if (sync.waitFor() != 0) {
-            throw new IOException("'sync' has failed for " + setup.folder());
+            throw new IOException("'sync' has failed for " + setup.workspace().folder());
         }
     }
 }

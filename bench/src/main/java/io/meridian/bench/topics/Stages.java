@@ -51,13 +51,15 @@ final class Stages {
 
     private MeridianRegion startMeridian(String name, int heapMebibytes) throws IOException, InterruptedException {
         results.announce("starting Meridian with heaps of " + heapMebibytes + " MiB");
-        String javaOpts = "-Xms%dm -Xmx%dm %s".formatted(heapMebibytes, heapMebibytes, setup.javaOpts());
-        return MeridianRegion.startWithKafka(setup.launcher(), setup.folder().resolve(name), javaOpts);
+        String javaOpts = "-Xms%dm -Xmx%dm %s"
+                .formatted(heapMebibytes, heapMebibytes, setup.workspace().javaOpts());
+        return MeridianRegion.startWithKafka(
+                setup.workspace().launcher(), setup.workspace().folder().resolve(name), javaOpts);
     }
 
     private KafkaCluster startKafka() throws IOException, InterruptedException {
         results.announce("starting Kafka");
-        return KafkaCluster.start(setup.kafkaLibs(), setup.folder().resolve("kafka"));
+        return KafkaCluster.start(setup.kafkaLibs(), setup.workspace().folder().resolve("kafka"));
     }
 
     private static Contender contender(MeridianRegion region) {
@@ -114,8 +116,7 @@ final class Stages {
     private void finish(MeridianRegion region) throws InterruptedException {
         // The trials also succeed with only two nodes.
         region.requireAlive();
-        if (!setup.javaOpts().isEmpty()) {
-            // A profiler writes its recording only at a graceful stop.
+        if (setup.workspace().isProfiled()) {
             region.stop();
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.topics;
 
-import io.meridian.bench.system.Await;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +95,7 @@ final class Topic implements AutoCloseable {
     private void open(Column column) throws InterruptedException {
         NewTopic topic = new NewTopic(name, partitions.size(), REPLICAS).configs(column.topicSettings());
         await(admin.createTopics(List.of(topic)).all(), "create");
-        Await.until(
+        Await.retry(
                 "the topic's partitions",
                 TIMEOUT,
                 () -> consumer.partitionsFor(name).size() == partitions.size());

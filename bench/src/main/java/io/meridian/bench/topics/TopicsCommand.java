@@ -3,6 +3,7 @@ package io.meridian.bench.topics;
 
 import io.meridian.bench.table.Results;
 import io.meridian.bench.table.TableRun;
+import io.meridian.bench.table.Workspace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,10 +13,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code bin/meridian bench topics}. */
 @Command(
@@ -30,9 +28,6 @@ import picocli.CommandLine.Spec;
 public final class TopicsCommand implements Callable<Integer> {
     private static final int RECORDS_MIN = 1_000;
     private static final int HEAP_MEBIBYTES_MIN = 64;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--only",
@@ -107,23 +102,18 @@ public final class TopicsCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
-        if (records < RECORDS_MIN || heapMebibytes < HEAP_MEBIBYTES_MIN) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--records must be at least " + RECORDS_MIN + ", and --heap at least " + HEAP_MEBIBYTES_MIN);
-        }
-        if (batchBytes < 1 || rounds < 1 || warmUpSeconds < 0) {
-            throw new ParameterException(
-                    spec.commandLine(), "--batch-bytes and --rounds must be at least 1, and --warm-up at least 0");
-        }
+        table.require(
+                records >= RECORDS_MIN && heapMebibytes >= HEAP_MEBIBYTES_MIN,
+                "--records must be at least " + RECORDS_MIN + ", and --heap at least " + HEAP_MEBIBYTES_MIN);
+        table.require(
+                batchBytes >= 1 && rounds >= 1 && warmUpSeconds >= 0,
+                "--batch-bytes and --rounds must be at least 1, and --warm-up at least 0");
     }
 
-    private void measure(Results results) throws IOException, InterruptedException {
+    private void measure(Workspace workspace, Results results) throws IOException, InterruptedException {
         Setup setup = new Setup(
-                table.launcher(),
-                kafkaLibs == null ? table.root().resolve("target/kafka-4/libs") : kafkaLibs,
-                table.folder(),
-                table.javaOpts(),
+                workspace,
+                kafkaLibs == null ? workspace.root().resolve("target/kafka-4/libs") : kafkaLibs,
                 records,
                 batchBytes,
                 heapMebibytes,

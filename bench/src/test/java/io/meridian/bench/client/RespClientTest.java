@@ -3,8 +3,8 @@ package io.meridian.bench.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.system.RedisServer;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RespClientTest {
     @Test
     void skippingANilLeavesTheNextReplyIntact(@TempDir Path folder) throws Exception {
-        Needs.program("redis-server");
+        Program.require("redis-server", "apt install redis-server");
         try (RedisServer redis = RedisServer.start("redis-server", List.of(), "everysec", folder);
                 RespClient client = RespClient.open(redis.target(), Duration.ofSeconds(20))) {
             client.send("GET", "absent");

@@ -5,24 +5,58 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.bench.compare.plan.Row;
 import io.meridian.bench.docs.MarkedSection;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keeps docs/benchmarks.md consistent with the rows. */
+/** Keeps the pages about the benchmarks consistent with the commands and with each other. */
 class BenchmarksPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "benchmarks.md");
+    private static final Path ROOT = SourceTree.ROOT;
 
     @Test
-    void thePageDescribesEveryRowAndHasItsMarkers() throws IOException {
-        String page = Files.readString(PAGE);
+    void theReadmeDescribesEveryRow() throws IOException {
+        String page = Files.readString(ROOT.resolve("bench/README.md"));
 
         for (Row row : Row.values()) {
             assertThat(page).containsPattern("\\| [^|]*`" + row.optionName() + "`[^|]* \\| ");
         }
-        assertThat(page.split(MarkedSection.BEGIN, -1)).hasSize(2);
-        assertThat(page.split(MarkedSection.END, -1)).hasSize(2);
-        assertThat(page.indexOf(MarkedSection.BEGIN)).isLessThan(page.indexOf(MarkedSection.END));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "docs/benchmarks.md,       measured",
+        "bench/results/compare.md, measured",
+        "bench/results/scale.md,   measured",
+        "bench/results/huge.md,    huge",
+        "bench/results/tenants.md, tenants",
+        "bench/results/queue.md,   queue",
+        "bench/results/topics.md,  topics",
+        "bench/results/edge.md,    edge",
+    })
+    void aFileThatACommandRewritesHasItsMarkers(String file, String name) throws IOException {
+        assertThat(Files.readString(ROOT.resolve(file)))
+                .containsOnlyOnce("<!-- " + name + ": begin -->")
+                .containsOnlyOnce("<!-- " + name + ": end -->")
+                .containsSubsequence("<!-- " + name + ": begin -->", "<!-- " + name + ": end -->");
+    }
+
+    @Test
+    void theSummaryAndTheRawTablesComeFromOneRun() throws IOException {
+        assertThat(heading("docs/benchmarks.md"))
+                .contains("Measured on")
+                .isEqualTo(heading("bench/results/compare.md"));
+    }
+
+    private static String heading(String file) throws IOException {
+        String page = Files.readString(ROOT.resolve(file));
+        return page.substring(page.indexOf(MarkedSection.BEGIN) + MarkedSection.BEGIN.length())
+                .strip()
+                .lines()
+                .findFirst()
+                .orElseThrow();
     }
 }

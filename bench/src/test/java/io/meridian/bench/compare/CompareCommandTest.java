@@ -29,6 +29,7 @@ class CompareCommandTest {
         "--peers,   pg,  unknown peer pg",
         "--only=get, --peers=etcd, none of these rows",
         "--beside=old, --chart=chart.svg, cannot be combined",
+        "--beside=old, --summary=page.md, cannot be combined",
         "--colour,  red, Unknown options",
     })
     void aDryRunReportsInvalidOptions(String option, String value, String why) {

@@ -3,8 +3,9 @@ package io.meridian.bench.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.table.TableRun;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.SourceTree;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -19,9 +20,9 @@ import picocli.CommandLine;
 class EdgeCommandTest {
     @Test
     void everyPartReportsItsRows(@TempDir Path folder) {
-        Needs.program("wrk");
+        Program.require("wrk", "apt install wrk");
         StringWriter table = new StringWriter();
-        CommandLine line = new CommandLine(new EdgeCommand(new TableRun(Path.of(".."), folder.resolve("servers"))));
+        CommandLine line = new CommandLine(new EdgeCommand(new TableRun(SourceTree.ROOT, folder.resolve("servers"))));
         line.setOut(new PrintWriter(table));
         String options = "--force --keys 200 --cache 8 --rounds 1 --seconds 1 --warm-up 0 --writes 20 --zipf-seconds 2";
 

@@ -3,8 +3,8 @@ package io.meridian.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.system.EtcdCluster;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdLoadTest {
     @Test
     void putsAndRangesAreAnswered(@TempDir Path folder) throws Exception {
-        Needs.program("etcd");
+        Program.require("etcd", "apt install etcd-server");
 
         try (EtcdCluster etcd = EtcdCluster.start(folder);
                 EtcdLoad load = new EtcdLoad(etcd.leaderPort(), 2, 10, 100)) {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.meridian.bench.RunningRedis;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
-import io.meridian.bench.system.Await;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -50,7 +50,7 @@ class OpenLoopTest {
                         new OpenLoop.Flow(REDIS.target(), keys.overwrites(), 2, 5000, 10)))) {
             loop.startRecording();
             client.run("CONFIG", "RESETSTAT");
-            Await.until("500 reads", TIMEOUT, () -> Long.parseLong(client.info("stats", "keyspace_hits")) > 500);
+            Await.retry("500 reads", TIMEOUT, () -> Long.parseLong(client.info("stats", "keyspace_hits")) > 500);
 
             assertThat(loop.stop().flows()).hasSize(2).allMatch(flow -> flow.getTotalCount() > 0);
             assertThat(client.call("DBSIZE")).contains(Integer.toString(KEYS));
@@ -70,7 +70,7 @@ class OpenLoopTest {
             client.run(command.split(" ", -1));
             Exchange reads = new NumberedKeys(1, VALUE_BYTES).reads();
             try (OpenLoop loop = OpenLoop.start(List.of(new OpenLoop.Flow(REDIS.target(), reads, 1, 1000, 1)))) {
-                Await.until("a failure", TIMEOUT, () -> catchThrowable(loop::requireRunning) != null);
+                Await.retry("a failure", TIMEOUT, () -> catchThrowable(loop::requireRunning) != null);
 
                 assertThatThrownBy(loop::stop)
                         .isInstanceOf(IOException.class)
@@ -98,7 +98,7 @@ class OpenLoopTest {
             }
             peer.shutdownOutput();
 
-            Await.until("a failure", TIMEOUT, () -> catchThrowable(loop::requireRunning) != null);
+            Await.retry("a failure", TIMEOUT, () -> catchThrowable(loop::requireRunning) != null);
             assertThatThrownBy(loop::stop).rootCause().hasMessage("the server closed a connection");
         }
     }

@@ -24,6 +24,19 @@ class ReadingTest {
     }
 
     @Test
+    void kernelThreadsAreNoOtherProcessesButThoseOutsideAContainerAre() {
+        MachineTimes total = new MachineTimes(1000, 8);
+        ProcessTimes init = new ProcessTimes(1, 0, 10, 5);
+        ProcessTimes server = new ProcessTimes(70, 1, 600, 0);
+
+        assertThat(total.ofProcesses(
+                        List.of(init, new ProcessTimes(2, 0, 1, 0), new ProcessTimes(9, 2, 90, 0), server)))
+                .isEqualTo(new MachineTimes(615, 8));
+        assertThat(total.ofProcesses(List.of(init, new ProcessTimes(2, 1, 1, 0), server)))
+                .isEqualTo(total);
+    }
+
+    @Test
     void splitsCpuTimeIntoServersLoadAndOthers() {
         Reading before = new Reading(0, new MachineTimes(1000, 10), 500, 300);
         Reading after = new Reading(TimeUnit.SECONDS.toNanos(2), new MachineTimes(1380, 30), 840, 500);

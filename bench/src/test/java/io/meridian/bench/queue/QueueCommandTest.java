@@ -3,8 +3,9 @@ package io.meridian.bench.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.table.TableRun;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.SourceTree;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -19,9 +20,9 @@ import picocli.CommandLine;
 class QueueCommandTest {
     @Test
     void everyPartReportsItsRows(@TempDir Path folder) {
-        Needs.program("node");
+        Program.require("node", "apt install nodejs");
         Path page = folder.resolve("page.md");
-        CommandLine line = new CommandLine(new QueueCommand(new TableRun(Path.of(".."), folder.resolve("servers"))));
+        CommandLine line = new CommandLine(new QueueCommand(new TableRun(SourceTree.ROOT, folder.resolve("servers"))));
         line.setOut(new PrintWriter(new StringWriter()));
         String options = "--force --messages 500 --delayed 5000 --seconds 1 --rounds 1 --warm-up 0 --markdown";
 

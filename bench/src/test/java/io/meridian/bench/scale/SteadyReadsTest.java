@@ -3,10 +3,10 @@ package io.meridian.bench.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.load.SteadyReads;
 import io.meridian.bench.system.RedisServer;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ class SteadyReadsTest {
 
     @Test
     void recordsEveryReadThatWasDueDuringAServerStall(@TempDir Path folder) throws Exception {
-        Needs.program("redis-server");
+        Program.require("redis-server", "apt install redis-server");
         try (RedisServer redis = RedisServer.start("redis-server", List.of(), "everysec", folder);
                 RespClient client = RespClient.open(redis.target(), TIMEOUT)) {
             SteadyReads reads = SteadyReads.start(redis.target(), "key");
@@ -39,7 +39,7 @@ class SteadyReadsTest {
 
     @Test
     void everyCommandFindsItsData(@TempDir Path folder) throws Exception {
-        Needs.program("redis-server");
+        Program.require("redis-server", "apt install redis-server");
         try (RedisServer redis = RedisServer.start("redis-server", List.of(), "everysec", folder);
                 RespClient client = RespClient.open(redis.target(), TIMEOUT)) {
             HugeValues.write(client, 10_000, HugeValues.COMMANDS);
@@ -53,7 +53,7 @@ class SteadyReadsTest {
 
     @Test
     void selectedCommandsGetOnlyTheirData(@TempDir Path folder) throws Exception {
-        Needs.program("redis-server");
+        Program.require("redis-server", "apt install redis-server");
         try (RedisServer redis = RedisServer.start("redis-server", List.of(), "everysec", folder);
                 RespClient client = RespClient.open(redis.target(), TIMEOUT)) {
             List<String> commands = HugeValues.named(List.of("DEL"));

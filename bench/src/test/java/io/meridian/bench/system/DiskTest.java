@@ -4,7 +4,7 @@ package io.meridian.bench.system;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.bench.Needs;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,8 +20,8 @@ class DiskTest {
 
     @BeforeEach
     void requirePrograms() {
-        Needs.program("redis-server");
-        Needs.program(Disk.COMPILER);
+        Program.require("redis-server", "apt install redis-server");
+        Program.require(Disk.COMPILER, "apt install gcc");
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.meridian.bench.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.client.RespClient;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RedisReplicaSetTest {
     @Test
     void bothReplicasStayInSyncAcrossAPause(@TempDir Path folder) throws Exception {
-        Needs.program("redis-server");
+        Program.require("redis-server", "apt install redis-server");
         try (RedisReplicaSet set = RedisReplicaSet.start("redis-server", List.of(), "always", 2, Map.of(), folder);
                 RespClient client = RespClient.open(set.target(), Duration.ofSeconds(30))) {
             set.pause();

@@ -3,6 +3,8 @@ package io.meridian.bench.tenants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.bench.table.TableRun;
+import io.meridian.testkit.SourceTree;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -15,13 +17,10 @@ import picocli.CommandLine;
 /** Runs the benchmark against the distribution, at sizes that say nothing about its targets. */
 @Tag("long")
 class TenantsCommandTest {
-    private static final Path LAUNCHER =
-            Path.of("../server/target/meridian/bin/meridian").toAbsolutePath();
-
     @Test
     void everyPartReportsItsRows(@TempDir Path folder) {
         Path page = folder.resolve("page.md");
-        CommandLine line = new CommandLine(new TenantsCommand(LAUNCHER, folder.resolve("nodes")));
+        CommandLine line = new CommandLine(new TenantsCommand(new TableRun(SourceTree.ROOT, folder.resolve("nodes"))));
         line.setOut(new PrintWriter(new StringWriter()));
         String options =
                 "--force --databases 12 --seconds 1 --rounds 1 --wake-mib 1 --heap-mib 128 --heaps 0.1 --markdown";

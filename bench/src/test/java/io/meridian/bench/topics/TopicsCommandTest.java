@@ -3,8 +3,9 @@ package io.meridian.bench.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.table.TableRun;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.SourceTree;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -19,9 +20,9 @@ import picocli.CommandLine;
 class TopicsCommandTest {
     @Test
     void everyPartButTheLargeTopicReportsItsRows(@TempDir Path folder) {
-        Needs.folder(Path.of("../target/kafka-4/libs"));
+        Program.requireFetched("kafka", "kafka-4/libs");
         Path page = folder.resolve("page.md");
-        CommandLine line = new CommandLine(new TopicsCommand(new TableRun(Path.of(".."), folder.resolve("servers"))));
+        CommandLine line = new CommandLine(new TopicsCommand(new TableRun(SourceTree.ROOT, folder.resolve("servers"))));
         line.setOut(new PrintWriter(new StringWriter()));
         String options =
                 "--force --only throughput,latency,redis,partitions --records 5000 --rounds 1 --warm-up 0 --markdown";

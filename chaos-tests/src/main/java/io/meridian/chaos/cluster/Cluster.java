@@ -3,6 +3,7 @@ package io.meridian.chaos.cluster;
 
 import io.meridian.chaos.history.Place;
 import io.meridian.chaos.network.Address;
+import io.meridian.testkit.Program;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,13 @@ public interface Cluster extends AutoCloseable {
      * @param status the exit status; 0 on success
      * @param output standard output and error; for a node, only the last lines
      */
-    record Exit(int status, String output) {}
+    record Exit(int status, String output) {
+        /** Runs a program to completion; kills it after the timeout. */
+        static Exit of(ProcessBuilder program, Duration timeout) {
+            Program.Result result = Program.run(program, timeout);
+            return new Exit(result.status(), result.output().strip());
+        }
+    }
 
     ClusterLayout layout();
 

@@ -121,7 +121,7 @@ public final class ContainerCluster implements Cluster {
         this.infrastructure = Infrastructure.of(
                 InetAddress.getByName(gateway()), this.folder.toRealPath(), layout.nodes(), distributions);
         Map<String, Address> peers = new LinkedHashMap<>();
-        layout.nodes().forEach(node -> peers.put(node, FreePorts.next()));
+        layout.nodes().forEach(node -> peers.put(node, Address.free()));
         for (String node : peers.keySet()) {
             nodes.put(node, prepare(node, peers));
         }
@@ -159,7 +159,7 @@ public final class ContainerCluster implements Cluster {
                         layout, name, data, listen, infrastructure.network().seenBy(name, peers))
                 .yaml();
         Map<Integer, Address> published =
-                Map.of(RESP, FreePorts.next(), REST, FreePorts.next(), PEER, peers.getOrDefault(name, inside(PEER)));
+                Map.of(RESP, Address.free(), REST, Address.free(), PEER, peers.getOrDefault(name, inside(PEER)));
         GenericContainer<?> container = new GenericContainer<>(image)
                 .withNetwork(bridge)
                 .withNetworkAliases(name)

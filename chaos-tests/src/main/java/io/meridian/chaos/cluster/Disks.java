@@ -103,7 +103,8 @@ public final class Disks implements AutoCloseable {
     private Cluster.Exit remount(String node, long bytes) {
         // At least 1, because 0 means unlimited.
         String size = "remount,size=" + Math.max(1, bytes);
-        return Program.run(new ProcessBuilder("mount", "-o", size, path(node).toString()), MOUNT_TIMEOUT);
+        return Cluster.Exit.of(
+                new ProcessBuilder("mount", "-o", size, path(node).toString()), MOUNT_TIMEOUT);
     }
 
     /** Deletes the replicas of a region's groups from the disk of a node that is down. */
@@ -144,7 +145,7 @@ public final class Disks implements AutoCloseable {
     /** Unmounts a disk, after any {@link Devices} file system on top of it. */
     private static void unmount(String path) {
         run("umount", "-l", path);
-        if (Program.run(new ProcessBuilder("mountpoint", "-q", path), MOUNT_TIMEOUT)
+        if (Cluster.Exit.of(new ProcessBuilder("mountpoint", "-q", path), MOUNT_TIMEOUT)
                         .status()
                 == 0) {
             run("umount", "-l", path);
@@ -153,7 +154,7 @@ public final class Disks implements AutoCloseable {
 
     /** Runs a program that must succeed, and returns its output. */
     static String run(String... command) {
-        Cluster.Exit exit = Program.run(new ProcessBuilder(command), MOUNT_TIMEOUT);
+        Cluster.Exit exit = Cluster.Exit.of(new ProcessBuilder(command), MOUNT_TIMEOUT);
         check(exit, String.join(" ", command) + " failed");
         return exit.output();
     }

@@ -81,11 +81,11 @@ public final class ProcessCluster implements Cluster {
         this.infrastructure =
                 Infrastructure.of(InetAddress.getLoopbackAddress(), this.folder, layout.nodes(), distributions);
         Map<String, Address> peers = new LinkedHashMap<>();
-        layout.nodes().forEach(node -> peers.put(node, FreePorts.next()));
+        layout.nodes().forEach(node -> peers.put(node, Address.free()));
         for (Map.Entry<String, Address> peer : peers.entrySet()) {
             String name = peer.getKey();
             NodeConfiguration.Listen listen =
-                    new NodeConfiguration.Listen(FreePorts.next(), FreePorts.next(), peer.getValue(), FreePorts.next());
+                    new NodeConfiguration.Listen(Address.free(), Address.free(), peer.getValue(), Address.free());
             NodeConfiguration configuration = new NodeConfiguration(
                     layout,
                     name,
@@ -140,7 +140,7 @@ public final class ProcessCluster implements Cluster {
     public Map<String, Address> addConsoles(String settings) throws IOException {
         Map<String, Address> consoles = new LinkedHashMap<>();
         for (String name : layout.nodes()) {
-            Address console = FreePorts.next();
+            Address console = Address.free();
             Path file = configurationFile(name);
             Files.writeString(file, NodeConfiguration.withConsole(Files.readString(file), console, settings));
             consoles.put(name, console);
@@ -155,7 +155,7 @@ public final class ProcessCluster implements Cluster {
      */
     public Map<String, Address> addKafkaPorts() throws IOException {
         Map<String, Address> ports = new LinkedHashMap<>();
-        layout.nodes().forEach(name -> ports.put(name, FreePorts.next()));
+        layout.nodes().forEach(name -> ports.put(name, Address.free()));
         for (String name : layout.nodes()) {
             Path file = configurationFile(name);
             Files.writeString(file, configuration(name).withKafka(Files.readString(file), ports));
@@ -165,9 +165,9 @@ public final class ProcessCluster implements Cluster {
 
     /** Adds an edge without starting it. It reaches its origins, in this order of preference, through the network. */
     public void addEdge(String name, List<String> origins) throws IOException {
-        Address resp = FreePorts.next();
-        Address rest = FreePorts.next();
-        Address admin = FreePorts.next();
+        Address resp = Address.free();
+        Address rest = Address.free();
+        Address admin = Address.free();
         String options = "edge --name %s --bind %s --resp-port %d --rest-port %d --admin-port %d --cache-size 32MiB"
                 .formatted(name, resp.host(), resp.port(), rest.port(), admin.port());
         List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
@@ -273,7 +273,7 @@ public final class ProcessCluster implements Cluster {
         args.addAll(List.of("--config", configurationFile(name).toString()));
         ProcessBuilder builder = new ProcessBuilder(args);
         environment(builder.environment());
-        return Program.run(builder, timeout);
+        return Exit.of(builder, timeout);
     }
 
     /** Runs a bash command line in the configuration folder, with these additional variables. */
@@ -281,7 +281,7 @@ public final class ProcessCluster implements Cluster {
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(folder.toFile());
         environment(builder.environment());
         builder.environment().putAll(variables);
-        return Program.run(builder, timeout);
+        return Exit.of(builder, timeout);
     }
 
     /** Turns the caller's environment into a node's, by removing variables that would override its configuration. */

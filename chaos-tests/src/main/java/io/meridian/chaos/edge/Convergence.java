@@ -7,11 +7,11 @@ import io.meridian.chaos.client.NodeClient;
 import io.meridian.chaos.client.RespConnection;
 import io.meridian.chaos.client.RespNodeClient;
 import io.meridian.chaos.client.RestNodeClient;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ record Convergence(Cluster cluster, Hits hits) {
                 }
             }
             long before = hits.of(edge);
-            if (!Await.until(TIMEOUT, () -> isSuccess(send(client, PROBE_READ)) && hits.of(edge) > before)) {
+            if (!Await.holdsWithin(TIMEOUT, () -> isSuccess(send(client, PROBE_READ)) && hits.of(edge) > before)) {
                 return Optional.of("repeated reads of one key never hit");
             }
             return isSuccess(send(voter, PROBE_WRITE))
@@ -79,7 +79,7 @@ record Convergence(Cluster cluster, Hits hits) {
 
     /** Returns the difference that remains after the timeout. */
     private static Optional<String> awaitEqual(NodeClient voter, NodeClient edge, List<String> read) {
-        boolean isEqual = Await.until(TIMEOUT, () -> {
+        boolean isEqual = Await.holdsWithin(TIMEOUT, () -> {
             Answer latest = send(voter, read);
             return isSuccess(latest) && latest.equals(send(edge, read));
         });

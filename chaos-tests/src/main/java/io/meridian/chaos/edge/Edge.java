@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.edge;
 
-import io.meridian.chaos.network.Latency;
 import io.meridian.chaos.network.Route;
+import io.meridian.testkit.Latency;
 import java.time.Duration;
 import java.util.List;
 

@@ -3,12 +3,12 @@ package io.meridian.chaos.edge;
 
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ClusterLayout;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,8 @@ public final class Edges {
     private Verdict awaitReady() {
         List<String> violations = new ArrayList<>();
         for (String edge : cluster.edges()) {
-            var _ = Await.until(READY_TIMEOUT, () -> !cluster.unexpectedExits().isEmpty() || isReady(edge));
+            var _ = Await.holdsWithin(
+                    READY_TIMEOUT, () -> !cluster.unexpectedExits().isEmpty() || isReady(edge));
             if (!isReady(edge)) {
                 violations.add(edge + " was not ready within " + READY_TIMEOUT);
             }

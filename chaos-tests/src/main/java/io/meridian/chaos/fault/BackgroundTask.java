@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.fault;
 
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 
 /** A task, such as a recovery, that runs in the background while other faults are injected. */
 record BackgroundTask(CompletableFuture<Void> done) {
-    private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** Starts the task, which must terminate on its own. */
     static BackgroundTask start(String name, Runnable work) {
@@ -57,19 +58,12 @@ record BackgroundTask(CompletableFuture<Void> done) {
             } else if (System.nanoTime() - deadline > 0) {
                 throw new RecoveryException("timed out after " + timeout + " under one leader: " + what.get());
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            LockSupport.parkNanos(PAUSE.toNanos());
         }
     }
 
     /** Waits until the condition holds, and returns whether it did in time. */
     static boolean holdsWithin(Duration timeout, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        return true;
+        return Await.holdsWithin(timeout, PAUSE, condition);
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.fault;
 
-import io.meridian.chaos.network.Latency;
 import io.meridian.chaos.network.Network;
 import io.meridian.chaos.network.Route;
+import io.meridian.testkit.Latency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.meridian.chaos.fault;
 
 import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.fault.DatabaseMoves.Move;
-import io.meridian.chaos.network.Latency;
 import io.meridian.chaos.network.Network;
 import io.meridian.chaos.network.Route;
+import io.meridian.testkit.Latency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Calls the nodes' admin API in the way that docs/members.md prescribes for programs. Thread-safe. */
+/** Calls the nodes' admin API in the way that docs/operations/members.md prescribes for programs. Thread-safe. */
 public final class Operator {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.network;
 
+import io.meridian.testkit.Latency;
+import io.meridian.testkit.Link;
+import io.meridian.testkit.LinkSpeed;
+import io.meridian.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +45,8 @@ public final class Network implements AutoCloseable {
     }
 
     private Address open(Route route, Address target) throws IOException {
-        TcpProxy proxy = TcpProxy.open(new InetSocketAddress(host, 0), target, link(route), link(route.reverse()));
+        TcpProxy proxy = TcpProxy.open(
+                new InetSocketAddress(host, 0), target.toSocketAddress(), link(route), link(route.reverse()));
         proxies.add(proxy);
         return new Address(host.getHostAddress(), proxy.port());
     }
@@ -53,7 +58,10 @@ public final class Network implements AutoCloseable {
             Route route = new Route(node, peer.getKey());
             Address target = peer.getValue();
             proxies.add(TcpProxy.open(
-                    new InetSocketAddress(own, target.port()), target, link(route), link(route.reverse())));
+                    new InetSocketAddress(own, target.port()),
+                    target.toSocketAddress(),
+                    link(route),
+                    link(route.reverse())));
         }
     }
 

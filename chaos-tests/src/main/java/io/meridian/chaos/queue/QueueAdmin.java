@@ -3,7 +3,6 @@ package io.meridian.chaos.queue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.chaos.check.Verdict;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Operator;
 import io.meridian.chaos.fault.RecoveryException;
@@ -11,6 +10,7 @@ import io.meridian.chaos.fault.Roles;
 import io.meridian.chaos.history.Outcome;
 import io.meridian.chaos.queue.check.Incident;
 import io.meridian.chaos.tenants.ManagementClient;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,7 +188,7 @@ final class QueueAdmin {
 
     private static <T> T await(String what, Supplier<Optional<T>> query) {
         List<T> found = new ArrayList<>();
-        if (!Await.until(TIMEOUT, () -> query.get().map(found::add).isPresent())) {
+        if (!Await.holdsWithin(TIMEOUT, () -> query.get().map(found::add).isPresent())) {
             throw new RecoveryException("timed out after " + TIMEOUT + ": " + what);
         }
         return found.getFirst();

@@ -3,10 +3,10 @@ package io.meridian.chaos.queue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.queue.check.Kind;
 import io.meridian.chaos.queue.check.QueueAudit;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ record QueueAuditor(QueueClient client) {
      * @param sinceMillis the start of the timeline
      */
     QueueAudit audit(long sinceMillis) {
-        boolean isDrained = Await.until(DRAIN_TIMEOUT, () -> {
+        boolean isDrained = Await.holdsWithin(DRAIN_TIMEOUT, () -> {
             JsonNode overview = overview();
             return overview.path("backlog").asLong(-1) == 0
                     && overview.path("active").asLong(-1) == 0;

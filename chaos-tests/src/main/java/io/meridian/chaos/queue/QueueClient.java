@@ -4,10 +4,10 @@ package io.meridian.chaos.queue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.history.Outcome;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -66,7 +66,7 @@ record QueueClient(ProcessCluster cluster, String token) {
     JsonNode require(String method, String path, Map<String, String> headers, String body) {
         List<String> nodes = cluster.layout().nodes();
         List<Response> responses = new ArrayList<>();
-        boolean isDone = Await.until(RETRY_TIMEOUT, () -> {
+        boolean isDone = Await.holdsWithin(RETRY_TIMEOUT, () -> {
             responses.add(send(nodes.get(responses.size() % nodes.size()), method, path, headers, body));
             return responses.getLast().outcome() == Outcome.OK;
         });

@@ -3,7 +3,6 @@ package io.meridian.chaos.queue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.chaos.check.Verdict;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultScheduler;
@@ -20,6 +19,7 @@ import io.meridian.chaos.queue.check.Restore;
 import io.meridian.chaos.queue.check.StepResult;
 import io.meridian.chaos.tenants.ManagementClient;
 import io.meridian.chaos.workload.Loops;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -274,7 +274,7 @@ public final class QueueWorkload implements AutoCloseable {
 
     private void awaitMore(Class<? extends Record> type, int count) {
         int target = events.all(type).size() + count;
-        if (!Await.until(PROGRESS_TIMEOUT, () -> events.all(type).size() >= target)) {
+        if (!Await.holdsWithin(PROGRESS_TIMEOUT, () -> events.all(type).size() >= target)) {
             throw new RecoveryException("fewer than %d events of the type %s within %s, without any fault"
                     .formatted(count, type.getSimpleName(), PROGRESS_TIMEOUT));
         }

@@ -21,7 +21,7 @@ public final class WorkflowHost implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** It lies with the server's tests, which install the SDK. */
-    private static final String SCRIPT = "server/src/test/js/chaos-workflow.mjs";
+    private static final String SCRIPT = "integration-tests/src/test/js/chaos-workflow.mjs";
 
     private final Process process;
     private final String url;
@@ -29,7 +29,7 @@ public final class WorkflowHost implements AutoCloseable {
     /** Why this machine cannot run workflows; empty if it can. */
     public static Optional<String> obstacle(Path root) {
         if (!Files.isDirectory(root.resolve(SCRIPT).resolveSibling("node_modules/@upstash/workflow"))) {
-            return Optional.of("@upstash/workflow is not installed: run npm ci in server/src/test/js");
+            return Optional.of("@upstash/workflow is not installed: run npm ci in integration-tests/src/test/js");
         }
         boolean hasNode = Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "node")));

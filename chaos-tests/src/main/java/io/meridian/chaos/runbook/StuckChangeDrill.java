@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.runbook;
 
-import io.meridian.chaos.cluster.FreePorts;
+import io.meridian.chaos.network.Address;
 import io.meridian.chaos.workload.Appenders;
 
 /** A node is added but never starts. */
@@ -25,8 +25,7 @@ final class StuckChangeDrill implements Drill {
         Symptoms symptoms = deployment.symptoms();
 
         String node = deployment.members().getFirst();
-        String add =
-                "add-node?run=drill&name=%s&region=%s&peer=%s".formatted(ABSENT, Deployment.HOME, FreePorts.next());
+        String add = "add-node?run=drill&name=%s&region=%s&peer=%s".formatted(ABSENT, Deployment.HOME, Address.free());
         symptoms.await(
                 ABSENT + " is being added", () -> symptoms.request(node, add).isInProgress());
         symptoms.awaitMetric(node, changing, "is 1", value -> value == 1);

@@ -2,10 +2,10 @@
 package io.meridian.chaos.runbook;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Operator;
 import io.meridian.chaos.fault.RecoveryException;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -65,7 +65,7 @@ public final class Symptoms {
 
     void await(String what, BooleanSupplier condition) {
         lastSeen = "nothing";
-        if (!Await.until(TIMEOUT, condition)) {
+        if (!Await.holdsWithin(TIMEOUT, condition)) {
             throw new RecoveryException(
                     "timed out after %d s: %s; last seen: %s".formatted(TIMEOUT.toSeconds(), what, lastSeen));
         }

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Upgrades with the feature level pinned as docs/upgrading.md advises, rolls back, and upgrades again so that the level
+ * Upgrades with the feature level pinned as the manual advises, rolls back, and upgrades again so that the level
  * rises. A queue and a topic are in use throughout, if the earlier version has them.
  */
 final class UpgradeDrill implements Drill {

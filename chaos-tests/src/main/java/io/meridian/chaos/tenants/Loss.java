@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a failover may lose, according to its dry run and docs/databases.md.
+ * What a failover may lose, according to its dry run and docs/guides/databases.md.
  *
  * @param nodes the nodes of the lost region
  * @param hasMetadata whether the metadata group was failed over

@@ -39,7 +39,7 @@ public record ManagementClient(Map<String, Address> consoles) {
      * @param isStale whether the node answered from its own copy of the records
      */
     public record Response(int status, JsonNode body, boolean isStale, String error) {
-        /** The outcome that docs/management-api.md gives for the status. */
+        /** The outcome that docs/guides/databases.md gives for the status. */
         public Outcome outcome() {
             return switch (status) {
                 case 200 -> Outcome.OK;

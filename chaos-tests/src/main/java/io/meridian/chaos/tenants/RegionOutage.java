@@ -3,13 +3,13 @@ package io.meridian.chaos.tenants;
 
 import io.meridian.chaos.client.NodeCommands;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Operator;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.network.Network;
 import io.meridian.chaos.network.Route;
 import io.meridian.chaos.tenants.Event.Kind;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -94,7 +94,8 @@ public final class RegionOutage {
         if (crashes) {
             lost.forEach(cluster::start);
         }
-        if (!Await.until(TIMEOUT, () -> lost.stream().allMatch(node -> follows(node, dryRun.groups(), survivors)))) {
+        if (!Await.holdsWithin(
+                TIMEOUT, () -> lost.stream().allMatch(node -> follows(node, dryRun.groups(), survivors)))) {
             throw new RecoveryException(lost + " did not follow the new leaders within " + TIMEOUT);
         }
         long returnedNanos = events.nanos();

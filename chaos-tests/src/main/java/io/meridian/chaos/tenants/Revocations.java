@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * Checks that a rotated or deleted token never works again.
  *
- * <p>A node that has not heard of a revocation may still accept the token (docs/databases.md), so such uses are only
+ * <p>A node that has not heard of a revocation may still accept the token, so such uses are only
  * counted. A deletion is stricter: its acknowledgement ends all writes and linearizable reads, at any node.
  */
 final class Revocations {

@@ -2,9 +2,9 @@
 package io.meridian.chaos.tenants;
 
 import io.meridian.chaos.check.Verdict;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Operator;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +89,7 @@ public final class TenantWorkload {
 
     /** Waits until the clients have some databases with data; false on a timeout. */
     public boolean awaitDatabases(int count, Duration timeout) {
-        return Await.until(timeout, () -> tenants.matching(Tenant::isLive).size() >= count);
+        return Await.holdsWithin(timeout, () -> tenants.matching(Tenant::isLive).size() >= count);
     }
 
     public Auditor newAuditor() {

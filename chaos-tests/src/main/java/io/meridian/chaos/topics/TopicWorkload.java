@@ -2,7 +2,6 @@
 package io.meridian.chaos.topics;
 
 import io.meridian.chaos.check.Verdict;
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Operator;
 import io.meridian.chaos.fault.RecoveryException;
@@ -16,6 +15,7 @@ import io.meridian.chaos.topics.check.TopicAudit;
 import io.meridian.chaos.topics.check.TopicChecks;
 import io.meridian.chaos.topics.check.TopicHistory;
 import io.meridian.chaos.workload.Loops;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,7 +212,7 @@ public final class TopicWorkload implements AutoCloseable {
 
     private void awaitNone(Supplier<List<String>> obstacles) {
         List<String> left = new ArrayList<>();
-        var _ = Await.until(TIMEOUT, () -> {
+        var _ = Await.holdsWithin(TIMEOUT, () -> {
             left.clear();
             left.addAll(obstacles.get());
             return left.isEmpty();

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.topics;
 
-import io.meridian.chaos.cluster.Await;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.history.Outcome;
 import io.meridian.chaos.topics.check.Client;
 import io.meridian.chaos.topics.check.ClientError;
 import io.meridian.chaos.topics.check.Commit;
 import io.meridian.chaos.topics.check.Send;
+import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,7 +163,7 @@ final class TransactionalProducer implements TopicClient {
     /** Leaves no transaction open, and none whose commit could still arrive. */
     @Override
     public void close() {
-        boolean isFenced = Await.until(FENCE_TIMEOUT, this::restart);
+        boolean isFenced = Await.holdsWithin(FENCE_TIMEOUT, this::restart);
         crash();
         if (!isFenced) {
             throw new RecoveryException(client + " could not initialize its transactions within " + FENCE_TIMEOUT);

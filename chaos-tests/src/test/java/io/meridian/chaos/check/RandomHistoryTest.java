@@ -9,6 +9,7 @@ import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Outcome;
 import io.meridian.chaos.history.Place;
 import io.meridian.chaos.history.Result;
+import io.meridian.testkit.Suite;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -16,13 +17,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the checkers on histories that are valid or invalid by construction, or judged by brute force. */
+@Tag("scaled")
 class RandomHistoryTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Suite.scaled(40, 200);
 
     /** Use {@code -Dseed=123} for different histories. */
     private static final long FIRST_SEED = Long.getLong("seed", 1);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.dockerjava.api.DockerClient;
-import io.meridian.chaos.Prerequisites;
+import io.meridian.chaos.Privileges;
 import io.meridian.chaos.Redis;
 import io.meridian.chaos.client.RespConnection;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
@@ -37,14 +40,15 @@ class ContainerClusterIT {
     }
 
     private void withImage(Work work) throws Exception {
-        Prerequisites.program("redis-server");
-        Prerequisites.docker();
+        Program.require("redis-server", "apt install redis-server");
+        Privileges.docker();
         buildImage();
         work.run();
         removeImage();
     }
 
     @Test
+    @Tag("long")
     void containerIsRemovedEvenIfItsLogCannotBeSaved() throws Exception {
         withImage(() -> {
             Path logs = folder.resolve("logs");
@@ -88,12 +92,12 @@ class ContainerClusterIT {
                     assertThat(connection.require("GET", "k")).isEqualTo("v");
                     // Nodes find each other by name.
                     connection.require("REPLICAOF", "eu-west-1", "6379");
-                    Redis.eventually(
+                    Await.until(
+                            "the nodes reach each other",
                             () -> connection
                                     .require("INFO", "replication")
                                     .toString()
-                                    .contains("master_link_status:up"),
-                            "the nodes reach each other");
+                                    .contains("master_link_status:up"));
                 }
 
                 cluster.pause(NODE);
@@ -101,7 +105,7 @@ class ContainerClusterIT {
                 cluster.resume(NODE);
                 Redis.awaitAnswer(cluster, NODE);
 
-                Disks disks = Prerequisites.disks(cluster.infrastructure().disks());
+                Disks disks = Privileges.disks(cluster.infrastructure().disks());
                 assertThat(disks.path(NODE)).isNotEmptyDirectory();
                 assertThat(cluster.unexpectedExits()).isEmpty();
                 cluster.pause(NODE);

@@ -3,7 +3,8 @@ package io.meridian.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.chaos.Prerequisites;
+import io.meridian.chaos.Privileges;
+import io.meridian.testkit.Prerequisites;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class DevicesTest {
         if (!Devices.areAvailable()) {
             Prerequisites.unsupported("block devices: the kernel offers no loop devices to this user");
         }
-        try (Disks disks = Prerequisites.disks(Disks.of(folder, List.of("n")))) {
+        try (Disks disks = Privileges.disks(Disks.of(folder, List.of("n")))) {
             Devices devices = Devices.on(disks, List.of("n"));
             Path file = disks.path("n").resolve("log");
             Files.writeString(file, "synced");

@@ -3,7 +3,7 @@ package io.meridian.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.chaos.Prerequisites;
+import io.meridian.chaos.Privileges;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileStore;
@@ -22,7 +22,7 @@ final class DisksTest {
     @Test
     void diskCanBeFilledDuringWrites() throws Exception {
         Optional<Disks> mounted = Disks.of(folder, List.of("n"));
-        try (Disks disks = Prerequisites.disks(mounted)) {
+        try (Disks disks = Privileges.disks(mounted)) {
             FileStore disk = Files.getFileStore(disks.path("n"));
             long standard = disk.getTotalSpace();
             AtomicBoolean isDone = new AtomicBoolean();

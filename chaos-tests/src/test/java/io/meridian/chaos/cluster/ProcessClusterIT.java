@@ -4,10 +4,13 @@ package io.meridian.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.chaos.Prerequisites;
+import io.meridian.chaos.Privileges;
 import io.meridian.chaos.Redis;
 import io.meridian.chaos.client.RespConnection;
 import io.meridian.chaos.cluster.Builds.Build;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Prerequisites;
+import io.meridian.testkit.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,8 +33,8 @@ class ProcessClusterIT {
 
     @BeforeEach
     void needs() {
-        Prerequisites.program("redis-server");
-        Prerequisites.program("setsid");
+        Program.require("redis-server", "apt install redis-server");
+        Program.require("setsid", "apt install util-linux");
     }
 
     @Test
@@ -146,14 +149,14 @@ class ProcessClusterIT {
             Clocks clocks = Prerequisites.found(
                     cluster.infrastructure().clocks(), "wrong clocks: libfaketime is not installed");
             cluster.start();
-            Redis.eventually(() -> isAbout(output, Duration.ZERO), "a clock is right");
+            Await.until("a clock is right", () -> isAbout(output, Duration.ZERO));
 
             clocks.set(NODE, Duration.ofHours(-1));
-            Redis.eventually(() -> isAbout(output, Duration.ofHours(-1)), "it is behind");
+            Await.until("it is behind", () -> isAbout(output, Duration.ofHours(-1)));
             assertThat(clocks.areCorrect()).isFalse();
 
             clocks.correct(NODE);
-            Redis.eventually(() -> isAbout(output, Duration.ZERO), "it is right again");
+            Await.until("it is right again", () -> isAbout(output, Duration.ZERO));
             assertThat(clocks.areCorrect()).isTrue();
         }
     }
@@ -181,7 +184,7 @@ class ProcessClusterIT {
     @Test
     void diskIsFilledAndFreed() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(ClusterLayout.of(1, 0), Redis.launcher(), folder)) {
-            Disks disks = Prerequisites.disks(cluster.infrastructure().disks());
+            Disks disks = Privileges.disks(cluster.infrastructure().disks());
             Path file = disks.path(NODE).resolve("file");
             Files.write(file, new byte[1 << 20]);
 
@@ -205,7 +208,7 @@ class ProcessClusterIT {
         try (ProcessCluster cluster = new ProcessCluster(ClusterLayout.of(1, 0), launcher, folder)) {
             cluster.start();
 
-            Redis.eventually(() -> !cluster.unexpectedExits().isEmpty(), "the end is noticed");
+            Await.until("the end is noticed", () -> !cluster.unexpectedExits().isEmpty());
             assertThat(cluster.unexpectedExits())
                     .singleElement()
                     .asString()
@@ -247,8 +250,8 @@ class ProcessClusterIT {
             harness.destroyForcibly();
         }
 
-        Redis.eventually(() -> nodes.stream().noneMatch(ProcessHandle::isAlive), "the nodes are gone");
-        Redis.eventually(() -> !isMounted(folder), "their disks are unmounted");
+        Await.until("the nodes are gone", () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
+        Await.until("their disks are unmounted", () -> !isMounted(folder));
     }
 
     @Test

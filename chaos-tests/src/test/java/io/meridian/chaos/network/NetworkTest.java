@@ -4,6 +4,7 @@ package io.meridian.chaos.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.testkit.LinkSpeed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

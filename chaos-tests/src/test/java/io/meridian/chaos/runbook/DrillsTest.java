@@ -4,15 +4,15 @@ package io.meridian.chaos.runbook;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class DrillsTest {
-    private final String page = Files.readString(Path.of("../docs/runbooks.md"));
+    private final String page = Files.readString(SourceTree.ROOT.resolve("docs/runbooks.md"));
 
     DrillsTest() throws IOException {}
 

@@ -3,7 +3,6 @@ package io.meridian.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.chaos.Prerequisites;
 import io.meridian.chaos.Redis;
 import io.meridian.chaos.check.ExactlyOnce;
 import io.meridian.chaos.check.Expiry;
@@ -24,6 +23,8 @@ import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Outcome;
 import io.meridian.chaos.history.Recorder;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +44,7 @@ class WorkloadIT {
 
     @BeforeEach
     void needs() {
-        Prerequisites.program("redis-server");
+        Program.require("redis-server", "apt install redis-server");
     }
 
     private static Workload.Settings settings() {
@@ -56,7 +57,7 @@ class WorkloadIT {
 
     private void awaitOperations(int more) {
         int before = recorder.size();
-        Redis.eventually(() -> recorder.size() >= before + more, more + " more operations");
+        Await.until(more + " more operations", () -> recorder.size() >= before + more);
     }
 
     @Test
@@ -69,7 +70,7 @@ class WorkloadIT {
             for (int i = 0; i < 3; i++) {
                 awaitOperations(400);
                 cluster.pause(NODE);
-                Redis.eventually(() -> unknown() > 0, "a client gives up");
+                Await.until("a client gives up", () -> unknown() > 0);
                 cluster.resume(NODE);
                 awaitOperations(400);
                 cluster.kill(NODE);
@@ -105,7 +106,7 @@ class WorkloadIT {
             Redis.awaitAnswer(cluster, REPLICA);
             try (RespConnection replica = Redis.open(cluster, REPLICA, Duration.ofSeconds(5))) {
                 follow(replica, cluster.resp(NODE).port());
-                Redis.eventually(() -> isLinked(replica), "the replica follows");
+                Await.until("the replica follows", () -> isLinked(replica));
                 Workload workload = workload(cluster);
                 workload.start();
                 awaitOperations(500);

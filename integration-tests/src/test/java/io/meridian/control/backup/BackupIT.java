@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.control.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.S3Server;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Pace;
+import io.meridian.cluster.S3Server;
+import io.meridian.server.CommandLines;
 import io.meridian.store.Replica;
 import io.meridian.store.state.ReplicaDigest;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -73,6 +75,7 @@ final class BackupIT {
                         try (client) {
                             while (isRunning.get()) {
                                 var _ = client.pipeline(lines);
+                                Pace.pause();
                             }
                         }
                     },
@@ -92,6 +95,8 @@ final class BackupIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("scaled")
     void backupUnderLoadAndLeaderLossRecoversToEveryPointAndRestoresUnderNewNames() throws Exception {
         String settings = "raft: {election: 500ms}\nbackup: {archive-interval: 100ms, folder: "
                 + Files.createDirectory(folder.resolve("saved")) + "}\n";
@@ -223,6 +228,7 @@ final class BackupIT {
     }
 
     @Test
+    @Tag("long")
     void twoRegionClusterIsRestoredFromS3AndSurvivesARestart() throws Exception {
         try (S3Server s3 = S3Server.start(folder)) {
             ClusterPlan plan = new ClusterPlan(List.of("us", "eu"), 1, 0, "")
@@ -367,7 +373,7 @@ final class BackupIT {
     private static Result admin(String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = Meridian.commandLine()
+        int status = CommandLines.create()
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err, true))
                 .execute(Stream.concat(Stream.of("admin"), Stream.of(args)).toArray(String[]::new));

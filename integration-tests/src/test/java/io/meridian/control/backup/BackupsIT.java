@@ -3,15 +3,15 @@ package io.meridian.control.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.node.Node;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.common.Membership;
+import io.meridian.testkit.Await;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ final class BackupsIT {
     }
 
     @Test
+    @Tag("long")
     void groupRecreatedBetweenTwoPollsKeepsItsMetrics() throws Exception {
         Store store = remote.serving().store();
         Replica again = store.start(withoutLeader("again/0"));

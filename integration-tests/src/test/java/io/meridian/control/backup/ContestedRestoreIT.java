@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.control.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.server.CommandLines;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.backup.Backup;
 import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.Inventory;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -101,6 +101,7 @@ final class ContestedRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void aRegionServesItsOtherDatabasesAloneAndTheMovedOneOnceItsOwnerRuns() throws Exception {
         try (LocalCluster cluster = newCluster();
                 Operator operator = new Operator(cluster)) {
@@ -137,6 +138,7 @@ final class ContestedRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void theOldGroupServesAgainIfTheOtherOneWasNotRestored() throws Exception {
         try (LocalCluster cluster = newCluster()) {
             restore(cluster, "us-1", "");

@@ -3,17 +3,17 @@ package io.meridian.control.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Placements;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.server.CommandLines;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Placements;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Replica;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.meridian.cluster.S3Server;
 import io.meridian.control.backup.BackupSettings.AddressingStyle;
-import io.meridian.server.testing.S3Server;
 import io.meridian.store.backup.Target;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,19 +4,20 @@ package io.meridian.control.catalog;
 import static io.meridian.control.catalog.ManagedDatabasesIT.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.server.CommandLines;
 import io.meridian.server.node.StartException;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.ManagementClient;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ final class AdoptionIT {
     }
 
     @Test
+    @Tag("long")
     void theOwnerMustExistAndGetsTheNewTokenOfEveryUser() throws Exception {
         String accounts = """
                 management:

@@ -5,18 +5,19 @@ import static io.meridian.control.catalog.ManagedDatabasesIT.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.records.RecordFile;
 import io.meridian.control.records.RecordStore;
 import io.meridian.engine.family.catalog.DatabaseStatus;
 import io.meridian.proto.DatabaseRecord;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,7 +140,10 @@ final class CatalogOutageIT {
             DatabaseRecord later = changed.record().toBuilder()
                     .setRevision(changed.record().getRevision() + 1)
                     .build();
-            cluster.node("ap-1").catalog().records().change(batch -> DatabaseRecords.write(batch, later));
+            cluster.node("ap-1")
+                    .catalog()
+                    .records()
+                    .change(batch -> DatabaseRecords.write(batch, later, NodeClock.ofSystem()));
 
             Await.until(
                     "the unfinished change is reported",
@@ -159,7 +163,10 @@ final class CatalogOutageIT {
                 .setState(DatabaseRecord.State.CREATING)
                 .setRevision(1)
                 .build();
-        cluster.node("ap-1").catalog().records().change(batch -> DatabaseRecords.write(batch, record));
+        cluster.node("ap-1")
+                .catalog()
+                .records()
+                .change(batch -> DatabaseRecords.write(batch, record, NodeClock.ofSystem()));
         return record;
     }
 
@@ -242,7 +249,7 @@ final class CatalogOutageIT {
                     .catalog()
                     .records()
                     .change(batch -> DatabaseRecords.writeDeleting(
-                            batch, DatabaseRecords.read(batch, tenant.id()).orElseThrow()));
+                            batch, DatabaseRecords.read(batch, tenant.id()).orElseThrow(), NodeClock.ofSystem()));
             tenants.on("ap-1").delete(tenant.uuid());
             cluster.roundTripMillis(0);
 

@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
+import io.meridian.cluster.RunningCluster;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.common.GroupCalls;
@@ -19,14 +26,8 @@ import io.meridian.metadata.DatabaseToken;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.node.CatalogParts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Rest;
-import io.meridian.server.testing.RunningCluster;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
+import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -86,9 +87,9 @@ final class ManagedDatabasesIT {
         }
         DatabaseRecord.Builder next =
                 tenant.record().toBuilder().setRevision(tenant.record().getRevision() + 1);
-        new TokenIssuer(Optional.empty()).issue(next);
+        new TokenIssuer(Optional.empty(), NodeClock.ofSystem()).issue(next);
         CatalogParts node = cluster.node("us-1").catalog();
-        node.records().change(batch -> DatabaseRecords.write(batch, next.build()));
+        node.records().change(batch -> DatabaseRecords.write(batch, next.build(), NodeClock.ofSystem()));
 
         try (Client intruder = Client.open("i", cluster.resp("us-1"), 3, tenant.name() + "/default", "backdoor")) {
             assertThat(intruder.run("PING")).isEqualTo("PONG");

@@ -3,6 +3,8 @@ package io.meridian.control.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.control.operation.Outcome;
 import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.RegionId;
@@ -10,12 +12,10 @@ import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
 import io.meridian.store.Store;
 import io.meridian.store.StoreHealth;
 import io.meridian.store.peer.PeerAddresses;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

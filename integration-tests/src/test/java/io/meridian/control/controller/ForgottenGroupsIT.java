@@ -4,20 +4,20 @@ package io.meridian.control.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Placements;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.control.common.ControlException;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.server.node.StartException;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Placements;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
 import io.meridian.store.Replica;
 import io.meridian.store.membership.ClosedReplicas;
+import io.meridian.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,6 +122,7 @@ final class ForgottenGroupsIT {
     }
 
     @Test
+    @Tag("long")
     void aRevocationAfterAMoveIntoOneRegionIsUnsafeUntilTheOldCopyHasTheSwitch() throws Exception {
         startCluster(1);
         Tenant shop = inAp.create("shop", "ap", "eu");
@@ -139,6 +140,7 @@ final class ForgottenGroupsIT {
     }
 
     @Test
+    @Tag("long")
     void groupsThatOnlyTheLostRegionKnewAreAdopted() throws Exception {
         startCluster(1);
         assertThatGroupsAreAdopted();

@@ -3,6 +3,12 @@ package io.meridian.control.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Placements;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
@@ -11,13 +17,7 @@ import io.meridian.metadata.OnDemandEdits;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.TopologyRecord;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Placements;
-import io.meridian.server.testing.Tenants;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -3,23 +3,24 @@ package io.meridian.control.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.failpoint.Failpoint;
 import io.meridian.metadata.Database;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.server.node.Serving;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.Replica;
 import io.meridian.store.files.FeatureLevelFile;
 import io.meridian.store.files.StoreException;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -88,6 +89,7 @@ final class FailedOverMoveIT {
     /** The surviving region has the new layout in its metadata, but none of the target's copy, or only its start. */
     @ParameterizedTest
     @CsvSource({"'', true, true", "p:, true, false", "'', false, false", "p:, false, false"})
+    @Tag("long")
     void keysFallBackToTheSourceIfTheTargetIsIncomplete(String prefix, boolean hasLeft, boolean hasStarted)
             throws Exception {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
@@ -188,6 +190,48 @@ final class FailedOverMoveIT {
         }
     }
 
+    /** Region us has the move's record, but neither half of its switch. A write there would undo the switch. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void aSourceThatIsFailedOverDuringItsMoveWaitsForTheTarget(boolean hasSwitched) throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
+                Operator operator = new Operator(cluster)) {
+            prepareSurvivor(cluster, operator);
+            CompletableFuture<Boolean> holds = new CompletableFuture<>();
+            CompletableFuture<Boolean> proceeds = new CompletableFuture<>();
+            cluster.node("eu-1").store().failpoints().arm(Failpoint.MOVE_HOLDS_COMMANDS, () -> {
+                holds.complete(true);
+                proceeds.join();
+            });
+            operator.post("ap-1", MOVE + "eu/0&run=1");
+            Await.until("the switch is next", holds::isDone);
+            cluster.stop("us-1");
+            if (!hasSwitched) {
+                cluster.kill("ap-1");
+            }
+            proceeds.complete(true);
+            if (hasSwitched) {
+                awaitReply(cluster, "eu-1", "SET before 2", "OK");
+                cluster.kill("ap-1");
+            }
+            cluster.kill("eu-1");
+            cluster.start("us-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+
+            assertThat(run(cluster, "us-1", "INCR before")).startsWith("-TRYAGAIN");
+
+            cluster.start("eu-1");
+            Await.until(
+                    "the move has ended",
+                    () -> cluster.node("us-1").topology().move().isEmpty());
+            awaitReply(cluster, "us-1", "GET before", hasSwitched ? "2" : "1");
+            assertThat(cluster.node("us-1").topology().recordedLayout(0).map(Layout::main))
+                    .contains("eu/0");
+            assertThat(hasFolderOfAMove("eu-1")).isFalse();
+        }
+    }
+
     /** The last target's log lacks the writes that the first one acknowledged. */
     @Test
     @Tag("long")
@@ -207,11 +251,7 @@ final class FailedOverMoveIT {
 
     /** Region us is down while the database moves, and takes over ap's group while region eu is down too. */
     private void missMoves(LocalCluster cluster, Operator operator, String... targets) throws Exception {
-        operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
-        run(cluster, "ap-1", "SET before 1");
-        awaitReply(cluster, "us-1", "GET before", "1");
-        Await.until("level 4 applies", () -> cluster.replica("us-1", "ap").featureLevel() >= FeatureLevels.LEVEL_4);
-        Await.until("level 4 is on disk", () -> recordedLevel(folder.resolve("us-1")) >= FeatureLevels.LEVEL_4);
+        prepareSurvivor(cluster, operator);
         cluster.stop("us-1");
         for (String target : targets) {
             operator.runUntilDone("ap-1", MOVE + target + "&run=" + target.replace('/', '-'));
@@ -220,6 +260,15 @@ final class FailedOverMoveIT {
         cluster.kill("ap-1", "eu-1");
         cluster.start("us-1");
         operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+    }
+
+    /** Lets the cluster do without region us, and that region take over at level 4. */
+    private void prepareSurvivor(LocalCluster cluster, Operator operator) throws Exception {
+        operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
+        run(cluster, "ap-1", "SET before 1");
+        awaitReply(cluster, "us-1", "GET before", "1");
+        Await.until("level 4 applies", () -> cluster.replica("us-1", "ap").featureLevel() >= FeatureLevels.LEVEL_4);
+        Await.until("level 4 is on disk", () -> recordedLevel(folder.resolve("us-1")) >= FeatureLevels.LEVEL_4);
     }
 
     static int recordedLevel(Path node) {

@@ -4,13 +4,13 @@ package io.meridian.control.move;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.placement.Layout;
 import io.meridian.server.node.Serving;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
 import io.meridian.store.state.MoveSourceReplica;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.metadata.Database;
 import io.meridian.server.node.Serving;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
 import io.meridian.store.lost.LostFolder;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.control.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Appender;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
+import io.meridian.cluster.Rest;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
@@ -14,13 +20,8 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.differential.RespValue;
 import io.meridian.router.Router;
 import io.meridian.router.route.InternalProposer;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import io.meridian.server.testing.Rest;
 import io.meridian.store.Replica;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,7 @@ final class MoveIT {
     private Path folder;
 
     @Test
+    @Tag("scaled")
     void movedDatabaseKeepsAllStateThatClientsRelyOn() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         ClusterPlan.threeRegions(1).withRoundTripMillis(20).with(LONG_TIMEOUT), folder);
@@ -101,6 +103,7 @@ final class MoveIT {
     }
 
     @Test
+    @Tag("scaled")
     void placedPrefixIsWrittenAtItsOwnHomeAndKeyspaceWideCommandsSeeIt() throws Exception {
         try (LocalCluster cluster =
                         LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 0, "").with(LONG_TIMEOUT), folder);
@@ -166,6 +169,7 @@ final class MoveIT {
     }
 
     @Test
+    @Tag("long")
     void repeatedRequestGetsItsFirstResponseAfterItsKeysMove() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         ClusterPlan.oneRegion(1).withGroups(2).with(LONG_TIMEOUT), folder);

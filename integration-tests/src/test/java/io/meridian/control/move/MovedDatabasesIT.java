@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.geo;
+package io.meridian.control.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.server.cli.AdminCommand;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.node.Node;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
+import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,20 +3,22 @@ package io.meridian.control.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.engine.FeatureLevels;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a group that keeps the old keys of a prefix because a region is down, and serves the other keys. */
 final class RetainedPrefixIT {
     @Test
+    @Tag("long")
     void infoCountsEachKeyOnceAndTheOtherKeysExpire(@TempDir Path folder) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 1, 0, ""), folder);
                 Operator operator = new Operator(cluster);

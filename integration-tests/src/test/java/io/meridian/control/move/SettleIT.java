@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -14,8 +16,6 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.proto.MoveRecord;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.server.node.Serving;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

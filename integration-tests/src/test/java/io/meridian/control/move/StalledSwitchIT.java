@@ -3,21 +3,17 @@ package io.meridian.control.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Operator;
 import io.meridian.engine.placement.KeyOwnership;
-import io.meridian.router.route.Layouts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
-import io.meridian.server.testing.Operator;
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
+import io.meridian.failpoint.Failpoint;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,10 +43,10 @@ final class StalledSwitchIT {
         CompletableFuture<String> mover = new CompletableFuture<>();
         CompletableFuture<Long> revisionAtHold = new CompletableFuture<>();
         for (String node : PLAN.nodesOf("eu")) {
-            onMoversHold(cluster, node, self -> {
-                if (mover.complete(self)) {
-                    cluster.kill(otherVoter(self));
-                    revisionAtHold.complete(ownership(cluster, self).revision());
+            cluster.node(node).store().failpoints().arm(Failpoint.MOVE_HOLDS_COMMANDS, () -> {
+                if (mover.complete(node)) {
+                    cluster.kill(otherVoter(node));
+                    revisionAtHold.complete(ownership(cluster, node).revision());
                 }
             });
         }
@@ -71,23 +67,6 @@ final class StalledSwitchIT {
         assertThat(operator.runUntilDone("ap-1", move)).contains("eu/0");
         assertThat(run(cluster, "INCR " + key)).isEqualTo("3");
         assertThat(ownership(cluster, "ap-1").next().has("eu/0")).isTrue();
-    }
-
-    /** Runs the action on the node's mover thread, each time that it holds the commands for a switch. */
-    private static void onMoversHold(LocalCluster cluster, String node, Consumer<String> action) throws Exception {
-        Layouts layouts = cluster.node(node).router().layouts();
-        Field field = Layouts.class.getDeclaredField("listener");
-        field.setAccessible(true);
-        Object real = field.get(layouts);
-        InvocationHandler observer = (_, method, arguments) -> {
-            if (method.getName().equals("awaitDrained")
-                    && Thread.currentThread().getName().equals("move")) {
-                action.accept(node);
-            }
-            return method.invoke(real, arguments);
-        };
-        layouts.listen((Layouts.Listener) Proxy.newProxyInstance(
-                Layouts.class.getClassLoader(), new Class<?>[] {Layouts.Listener.class}, observer));
     }
 
     private static String otherVoter(String node) {

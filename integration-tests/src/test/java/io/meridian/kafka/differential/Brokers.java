@@ -2,7 +2,7 @@
 package io.meridian.kafka.differential;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ package io.meridian.kafka.differential;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.meridian.kafka.RawKafka;
-import io.meridian.server.testing.Await;
+import io.meridian.testkit.Await;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.BufferUnderflowException;

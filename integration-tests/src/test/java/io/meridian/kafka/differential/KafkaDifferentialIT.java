@@ -4,10 +4,10 @@ package io.meridian.kafka.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.RunningCluster;
 import io.meridian.kafka.KafkaFixture;
 import io.meridian.kafka.KafkaJars;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,11 +3,12 @@ package io.meridian.kafka.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.kafka.KafkaClients;
 import io.meridian.kafka.KafkaFixture;
 import io.meridian.kafka.KafkaJars;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migrates from a real Kafka with the configuration in docs/kafka-migration.md. */
+/** Migrates from a real Kafka with the configuration in docs/guides/import.md. */
 @Tag("long")
 class MirrorMakerIT {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 1);
@@ -55,7 +56,8 @@ class MirrorMakerIT {
                         target.with("group.id", "billing").consumer();
                 Admin admin = target.admin()) {
             fill(new KafkaClients(source.address(), Map.of()));
-            String guide = Files.readString(Path.of("../docs/kafka-migration.md"));
+            String page = Files.readString(SourceTree.ROOT.resolve("docs/guides/import.md"));
+            String guide = page.substring(page.indexOf("\n## Migrate from Kafka\n"));
             Path properties = Files.writeString(
                     folder.resolve("mm2.properties"),
                     guide.split("```(properties)?", -1)[1]

@@ -4,14 +4,15 @@ package io.meridian.kafka.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.kafka.KafkaJars;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Program;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** An Apache Kafka broker in a child process. */
@@ -34,12 +35,12 @@ final class RealBroker implements AutoCloseable {
     private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk";
     private static final String BARRIER_TOPIC = "barrier";
 
-    private final Process process;
+    private final ServerProcess process;
     private final String address;
     private final JsonClient client;
     private long barriers;
 
-    private RealBroker(Process process, String address) {
+    private RealBroker(ServerProcess process, String address) {
         this.process = process;
         this.address = address;
         this.client = new JsonClient(address);
@@ -47,32 +48,22 @@ final class RealBroker implements AutoCloseable {
 
     static RealBroker start(KafkaJars jars, Path folder) throws IOException {
         Path settings = folder.resolve("server.properties");
-        int port;
-        try (ServerSocket clients = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket controller = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = clients.getLocalPort();
-            Files.writeString(
-                    settings, SETTINGS + """
-                    listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
-                    controller.quorum.voters=1@127.0.0.1:%2$d
-                    log.dirs=%3$s
-                    """.formatted(port, controller.getLocalPort(), folder.resolve("data")));
-        }
+        int port = Ports.next();
+        Files.writeString(settings, SETTINGS + """
+                listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+                controller.quorum.voters=1@127.0.0.1:%2$d
+                log.dirs=%3$s
+                """.formatted(port, Ports.next(), folder.resolve("data")));
         Program.Result formatted =
                 jars.run("kafka.tools.StorageTool", "", "format", "-t", CLUSTER_ID, "-c", settings.toString());
         assertThat(formatted.status()).as(formatted.output()).isZero();
-        Process process = new ProcessBuilder(jars.command("kafka.Kafka", settings.toString()))
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("broker.log").toFile())
-                .start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        ServerProcess process = ServerProcess.start(jars.command("kafka.Kafka", settings.toString()), Map.of());
         RealBroker broker = new RealBroker(process, "127.0.0.1:" + port);
         try {
             broker.awaitReady();
         } catch (RuntimeException | AssertionError failed) {
             broker.close();
-            throw new AssertionError(
-                    "Kafka has not started:\n" + Files.readString(folder.resolve("broker.log")), failed);
+            throw new AssertionError("Kafka has not started:\n" + process.log(), failed);
         }
         return broker;
     }
@@ -83,7 +74,7 @@ final class RealBroker implements AutoCloseable {
 
     private void awaitReady() {
         Await.until("Kafka serves requests", () -> {
-            assertThat(process.isAlive()).as("Kafka is running").isTrue();
+            process.requireAlive();
             try {
                 return client.call(ApiKeys.METADATA, 12, "{topics: [{name: '%s'}]}".formatted(BARRIER_TOPIC))
                         .at("/topics/0/partitions/0")
@@ -137,6 +128,6 @@ final class RealBroker implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        var _ = process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

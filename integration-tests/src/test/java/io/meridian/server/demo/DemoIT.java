@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server;
+package io.meridian.server.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.console.ConsoleSite;
 import io.meridian.queue.Receiver;
-import io.meridian.server.demo.FreePorts;
+import io.meridian.server.CommandLines;
 import io.meridian.server.node.ExitCode;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Program;
-import io.meridian.server.testing.ServerProcess;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.ServerProcess;
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,8 +36,7 @@ import picocli.CommandLine;
 
 /** Runs the demo through its command line. */
 final class DemoIT {
-    private static final String LAUNCHER =
-            Path.of("target", "meridian", "bin", "meridian").toAbsolutePath().toString();
+    private static final String LAUNCHER = SourceTree.LAUNCHER.toString();
     /** 128 plus the number of SIGINT. */
     private static final int INTERRUPTED = 130;
 
@@ -79,6 +80,7 @@ final class DemoIT {
     }
 
     @Test
+    @Tag("long")
     void singleNodeCheckSkipsTheMultiNodeSteps() throws Exception {
         List<String> line = List.of(LAUNCHER, "demo", "--check", "--regions=a", "--nodes-per-region=1");
         try (ServerProcess check = ServerProcess.start(line, Map.of())) {
@@ -113,7 +115,7 @@ final class DemoIT {
     void printedCommandsWorkAndTheFolderKeepsTheData() throws Exception {
         Path kept = folder.resolve("it's # odd: {a}");
         // Two regions of one node each. The second region's ports are 10 above the first's.
-        int resp = FreePorts.first(0, 1, 2, 10, 11);
+        int resp = Ports.first(12);
         int rest = resp + 1;
         List<String> options = List.of(
                 "--regions=us,eu",
@@ -179,7 +181,7 @@ final class DemoIT {
             assertThat(run(concat("demo", options))).isEqualTo(ExitCode.UNAVAILABLE);
             assertThat(output.toString()).contains("is in use by another demo");
 
-            demo.interrupt();
+            demo.signal("INT");
 
             assertThat(demo.awaitExit()).as(demo.log()).isEqualTo(INTERRUPTED);
             assertThat(demo.log()).endsWith("stopping\nThe data, configurations and the log are in " + kept);
@@ -257,7 +259,8 @@ final class DemoIT {
         List<String> command =
                 new ArrayList<>(List.of(perl.path().toString(), "-e", "$SIG{INT} = 'DEFAULT'; exec @ARGV", LAUNCHER));
         command.addAll(List.of(concat("demo", options)));
-        return ServerProcess.start(command, Map.of());
+        // In so short a run, the optimizing compiler would only take CPU time.
+        return ServerProcess.start(command, Map.of("MERIDIAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1"));
     }
 
     private static String[] concat(String command, List<String> options) {
@@ -371,7 +374,7 @@ final class DemoIT {
     }
 
     private int run(String... args) {
-        CommandLine line = Meridian.commandLine();
+        CommandLine line = CommandLines.create();
         line.setOut(new PrintWriter(output, true));
         line.setErr(new PrintWriter(output, true));
         return line.execute(args);

@@ -7,17 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ReleasedData;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.server.demo.FreePorts;
-import io.meridian.server.testing.Await;
-import io.meridian.server.testing.Client;
-import io.meridian.server.testing.ClusterPlan;
-import io.meridian.server.testing.LocalCluster;
 import io.meridian.store.legacy.StoreMigration;
 import io.meridian.store.state.ReplicaDigest;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Ports;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,10 +35,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data directories written by earlier releases either open with all their data or are left unchanged. */
@@ -169,7 +173,7 @@ final class DirectoryUpgradeIT {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(config(taken.getLocalPort(), ""), "(listen.resp)");
         }
-        assertRefused(config(0, ", n2: \"127.0.0.1:" + FreePorts.next() + "\""), "its voters are [n1]");
+        assertRefused(config(0, ", n2: \"127.0.0.1:" + Ports.next() + "\""), "its voters are [n1]");
     }
 
     @Test
@@ -185,8 +189,13 @@ final class DirectoryUpgradeIT {
         assertServes(data);
     }
 
+    static Stream<Boolean> crashesBetweenRenames() {
+        return Stream.of(true, false).limit(Suite.scaled(1, 2));
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @MethodSource("crashesBetweenRenames")
+    @Tag("scaled")
     void migrationCompletesAfterACrashFollowingItsCommit(boolean isBetweenRenames) throws Exception {
         ReleasedData data = ReleasedData.unpack("8ceb6ca-node", folder);
         prepare();
@@ -241,7 +250,7 @@ final class DirectoryUpgradeIT {
                 databases:
                   default: {id: 0, home: here, users: {default: {token: kept-token}}}
                   second: {id: 1, home: here, users: {default: {token: kept-token-2}}}
-                """.formatted(folder.resolve("data"), respPort, FreePorts.next(), moreNodes);
+                """.formatted(folder.resolve("data"), respPort, Ports.next(), moreNodes);
         return ConfigLoader.parse("node.yaml", yaml, folder, Map.of()).config();
     }
 

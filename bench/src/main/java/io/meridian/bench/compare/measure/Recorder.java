@@ -165,12 +165,9 @@ public final class Recorder {
 
     /** Whether a measurement with this CPU usage counts; if not, it must be repeated. */
     public boolean accepts(Usage usage, int tries) {
-        disturbance = Math.max(disturbance, usage.disturbance());
-        if (quiet.accepts(usage)) {
-            return true;
-        }
-        if (quiet.isForced()) {
-            isDisturbed = true;
+        if (quiet.accepts(usage) || quiet.isForced()) {
+            disturbance = Math.max(disturbance, usage.disturbance());
+            isDisturbed |= !quiet.accepts(usage);
             return true;
         }
         if (tries == TRIES) {
@@ -241,7 +238,7 @@ public final class Recorder {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    /** The peak CPU use of other processes during a measurement, in cores. */
+    /** The peak CPU use of other processes during a measurement that counts, in cores. */
     public double disturbance() {
         return disturbance;
     }

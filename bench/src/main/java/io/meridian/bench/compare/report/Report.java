@@ -17,10 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /** The report that compares Meridian with other systems: a table of ratios, and a table of all figures. */
 public final class Report implements ComparisonReport {
+    private static final String RATIO = "%.2f ×";
+    private static final String NOT_MEASURED = "not measured";
+
     private final List<Row> rows;
     private final Set<Peer> peers;
     private final Map<FigureKey, Figure> figures;
@@ -58,59 +63,95 @@ public final class Report implements ComparisonReport {
         return text.toString();
     }
 
+    /** Renders one table for a published page, which says in words where Meridian loses or misses a target. */
+    public String summary(String heading) {
+        StringBuilder text = new StringBuilder(heading).append("\n\n");
+        text.append("| load | Meridian | compared with | ratio | target |\n");
+        text.append("|---|---|---|---|---|\n");
+        for (Row row : rows) {
+            for (Claim claim : row.claims(peers)) {
+                text.append("| %s | %s | %s%s | %s |\n"
+                        .formatted(
+                                row.title(),
+                                figureCells(claim, (figure, unit) -> unit.text(figure.median())),
+                                text(ratio(claim), RATIO),
+                                standing(claim),
+                                target(claim)));
+            }
+        }
+        return text.toString();
+    }
+
     private String line(Claim claim) {
-        Optional<Figure> subject = Optional.ofNullable(figures.get(claim.subject()));
-        Optional<Figure> reference = claim.reference().map(figures::get);
-        OptionalDouble checkedValue = checkedValue(claim);
-        String compared = claim.reference()
-                .map(key -> (key.peer() == Peer.MERIDIAN
-                                ? key.load().title()
-                                : key.peer().title()) + " "
-                        + reference.map(figure -> text(key, figure)).orElse("not measured"))
-                .orElse("");
-        String ratio = subject.isEmpty() || reference.isEmpty()
-                ? ""
-                : String.format(
-                        Locale.ROOT,
-                        "%.2f ×",
-                        subject.orElseThrow().median() / reference.orElseThrow().median());
-        return " | %s | %s | %s | %s | %s | %s |\n"
+        return " | %s | %s | %s | %s | %s |\n"
                 .formatted(
-                        subject.map(figure -> text(claim.subject(), figure)).orElse("not measured"),
-                        compared,
-                        ratio,
+                        figureCells(claim, Figure::text),
+                        text(ratio(claim), RATIO),
                         claim.bound(claim.required()),
                         claim.bound(claim.goal()),
-                        checkedValue.isPresent()
-                                ? claim.verdict(checkedValue.getAsDouble()).text()
-                                : "");
+                        verdict(claim).map(Claim.Verdict::text).orElse(""));
+    }
+
+    /** The two cells with Meridian's figure and its reference. */
+    private String figureCells(Claim claim, BiFunction<Figure, Unit, String> format) {
+        Function<FigureKey, String> measured = key -> Optional.ofNullable(figures.get(key))
+                .map(figure -> format.apply(figure, key.load().unit()))
+                .orElse(NOT_MEASURED);
+        String reference = claim.reference()
+                .map(key -> (key.peer() == Peer.MERIDIAN
+                                ? key.load().title()
+                                : key.peer().title()) + " " + measured.apply(key))
+                .orElse("");
+        return measured.apply(claim.subject()) + " | " + reference;
+    }
+
+    /** Says which system is ahead; empty for a tie, or unless the reference is another system. */
+    private String standing(Claim claim) {
+        long percent = Math.round(100 * ratio(claim).orElse(1));
+        if (percent == 100 || claim.reference().orElseThrow().peer() == Peer.MERIDIAN) {
+            return "";
+        }
+        return (percent > 100) == claim.subject().load().unit().isHigherBetter() ? ", better" : ", **worse**";
+    }
+
+    private String target(Claim claim) {
+        return verdict(claim)
+                .map(verdict -> switch (verdict) {
+                    case GOAL -> "goal met: " + claim.bound(claim.goal());
+                    case HELD -> "**goal missed**: " + claim.bound(claim.goal());
+                    case MISSED -> "**requirement missed**: " + claim.bound(claim.required());
+                })
+                .orElse("**" + NOT_MEASURED + "**");
+    }
+
+    private Optional<Claim.Verdict> verdict(Claim claim) {
+        return checkedValue(claim).stream().mapToObj(claim::verdict).findAny();
+    }
+
+    /** The ratio of the medians; empty unless the claim has a reference and both were measured. */
+    private OptionalDouble ratio(Claim claim) {
+        Figure subject = figures.get(claim.subject());
+        Figure reference = claim.reference().map(figures::get).orElse(null);
+        return subject == null || reference == null
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(subject.median() / reference.median());
     }
 
     /** The value to check against a claim's bounds: the ratio of the medians, or the median itself. */
     OptionalDouble checkedValue(Claim claim) {
+        if (claim.isRatio()) {
+            return ratio(claim);
+        }
         Figure subject = figures.get(claim.subject());
-        if (subject == null) {
-            return OptionalDouble.empty();
-        }
-        if (!claim.isRatio()) {
-            return OptionalDouble.of(subject.median());
-        }
-        Figure reference = figures.get(claim.reference().orElseThrow());
-        return reference == null ? OptionalDouble.empty() : OptionalDouble.of(subject.median() / reference.median());
+        return subject == null ? OptionalDouble.empty() : OptionalDouble.of(subject.median());
     }
 
     @Override
     public boolean passes() {
         return failures.isEmpty()
-                && rows.stream().flatMap(row -> row.claims(peers).stream()).allMatch(claim -> {
-                    OptionalDouble checkedValue = checkedValue(claim);
-                    return checkedValue.isPresent()
-                            && claim.verdict(checkedValue.getAsDouble()) != Claim.Verdict.MISSED;
-                });
-    }
-
-    private static String text(FigureKey key, Figure figure) {
-        return figure.text(key.load().unit());
+                && rows.stream()
+                        .flatMap(row -> row.claims(peers).stream())
+                        .allMatch(claim -> verdict(claim).orElse(Claim.Verdict.MISSED) != Claim.Verdict.MISSED);
     }
 
     private static String line(FigureKey key, Figure figure) {

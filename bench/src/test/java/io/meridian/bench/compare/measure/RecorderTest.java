@@ -49,7 +49,7 @@ class RecorderTest {
                 .isInstanceOf(NoisyMachineException.class)
                 .hasMessageContaining("0.50 cores");
         assertThat(recorder.isDisturbed()).isFalse();
-        assertThat(recorder.disturbance()).isEqualTo(0.5);
+        assertThat(recorder.disturbance()).as("of the samples that count").isEqualTo(0.04);
     }
 
     @Test

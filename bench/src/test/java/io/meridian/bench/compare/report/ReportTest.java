@@ -7,6 +7,7 @@ import io.meridian.bench.compare.measure.Failure;
 import io.meridian.bench.compare.measure.Figure;
 import io.meridian.bench.compare.measure.FigureTest;
 import io.meridian.bench.compare.measure.Sample;
+import io.meridian.bench.compare.plan.Claim;
 import io.meridian.bench.compare.plan.PlanTest;
 import io.meridian.bench.compare.plan.Row;
 import io.meridian.bench.compare.workload.FigureKey;
@@ -36,6 +37,41 @@ class ReportTest {
         assertThat(report.markdown("heading"))
                 .startsWith("heading\n")
                 .contains("| 100.0 k/s | Redis everysec 125.0 k/s | 0.80 × | ≥ 0.80 × | ≥ 1.20 × | held |");
+    }
+
+    @Test
+    void theSummaryMarksEachLossAndEachMissedTarget() {
+        figures.put(Load.GET.of(Peer.MERIDIAN), FigureTest.of(120_000));
+        figures.put(Load.GET.of(Peer.REDIS_EVERYSEC), FigureTest.of(100_000));
+        figures.put(Load.GET.of(Peer.VALKEY_EVERYSEC), FigureTest.of(125_000));
+        assertThat(summary(Row.GET))
+                .startsWith("heading\n")
+                .contains("| 120.0 k/s | Redis everysec 100.0 k/s | 1.20 ×, better | goal met: ≥ 1.20 × |")
+                .contains("| Valkey everysec 125.0 k/s | 0.96 ×, **worse** | **goal missed**: ≥ 1.20 × |")
+                .doesNotContain("Details");
+
+        figures.put(Load.GET.of(Peer.REDIS_EVERYSEC), FigureTest.of(240_000));
+        figures.put(Load.GET.of(Peer.VALKEY_EVERYSEC), FigureTest.of(120_100));
+        assertThat(summary(Row.GET))
+                .contains("| 0.50 ×, **worse** | **requirement missed**: ≥ 0.80 × |")
+                .contains("| 1.00 × | **goal missed**");
+
+        figures.remove(Load.GET.of(Peer.REDIS_EVERYSEC));
+        assertThat(summary(Row.GET)).contains("| Redis everysec not measured |  | **not measured** |");
+    }
+
+    @Test
+    void theSummaryMarksAHigherLatencyAsALossEvenIfItMeetsTheGoal() {
+        Row row = Row.named("tail-1m-p99").getFirst();
+        Claim claim = row.claims().getFirst();
+        figures.put(claim.subject(), FigureTest.of(2));
+        figures.put(claim.reference().orElseThrow(), FigureTest.of(0.5));
+
+        assertThat(summary(row)).contains("| 4.00 ×, **worse** | goal met: ≤ 10.00 ms |");
+    }
+
+    private String summary(Row row) {
+        return new Report(PlanTest.plan(List.of(row)), figures, Map.of()).summary("heading");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.meridian.bench.compare.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.bench.Needs;
 import io.meridian.bench.compare.measure.Recorder;
 import io.meridian.bench.compare.plan.PlanTest;
 import io.meridian.bench.compare.plan.Row;
@@ -12,6 +11,7 @@ import io.meridian.bench.compare.workload.Load;
 import io.meridian.bench.compare.workload.Peer;
 import io.meridian.bench.machine.QuietRule;
 import io.meridian.bench.system.RedisServer;
+import io.meridian.testkit.Program;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TailStageTest {
     @Test
     void measuresLatencyAndMemoryAcrossASnapshot(@TempDir Path folder) throws Exception {
-        Needs.program("redis-server");
+        Program.require("redis-server", "apt install redis-server");
         Peer peer = Peer.REDIS_EVERYSEC;
         Set<FigureKey> wanted = Set.of(Load.TAIL_1M_P99.of(peer), Load.RESIDENT_1M.of(peer));
         Recorder recorder = new Recorder(wanted, QuietRule.standard(true), new PrintWriter(new StringWriter()));
