@@ -341,6 +341,16 @@ final class TestCommandTest {
         assertThat(result.output()).contains("broken\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fast", "long"})
+    void theSummaryNamesTheFailedTests(String suite) throws IOException {
+        passingMaven("case \"$*\" in *surefire:test*) echo '[ERROR]   SomeTest.works:7 wrong'; seq 99; exit 1 ;; esac");
+
+        Result result = new Program(tree.resolve("bin/meridian")).run(environment, "", "test", suite);
+
+        assertThat(result.output()).contains("SomeTest.works:7 wrong\nmeridian: these ");
+    }
+
     @Test
     void javaScriptFindingFailsTheTests() throws IOException {
         Files.createDirectories(tree.resolve("integration-tests/src/test/js/node_modules/eslint"));
