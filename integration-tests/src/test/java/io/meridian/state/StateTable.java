@@ -23,6 +23,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Which mechanism copies which kind of state. {@link EveryStateIT} checks this table, and the manual shows it. */
@@ -78,17 +79,20 @@ final class StateTable {
                     Set.of(SETTINGS, IDEMPOTENCY_KEYS, NONCES, REQUEST_USAGE, QUEUE_USAGE, TOPIC_USAGE),
                     "The importing database keeps its own."));
 
-    /** The parts that no client fills, each with the test of the engine that follows it through moves and restores. */
-    private static final Map<String, String> BOOKKEEPING = Map.of(
-            "storage history", "StorageMeteringTest",
-            "cluster metadata", "PartFormatsTest",
-            "import progress", "MovedAuxiliaryStateTest",
-            "key ownership", "MoveTest",
-            "subscriber counts", "SubscriberTableTest",
-            "cluster records", "CatalogCommandsTest",
-            "restore lock", "RestoreTest",
-            "dropped ids", "CatalogCommandsTest",
-            "leader epochs", "LeaderEpochsTest");
+    /**
+     * The parts that have no reply to compare before and after, and why. The engine's {@code EveryPartTest} compares
+     * their bytes instead.
+     */
+    private static final Map<String, String> BOOKKEEPING = new TreeMap<>(Map.of(
+            "storage history", "It grows with time, and moves with a group's last keys of the database.",
+            "cluster metadata", "It belongs to the cluster.",
+            "import progress", "It only lets an interrupted import resume, and moves with the database.",
+            "key ownership", "It says what one group serves, so each move changes it.",
+            "subscriber counts", "The nodes report them again.",
+            "cluster records", "They belong to the cluster.",
+            "restore lock", "It is held only during a restore.",
+            "dropped ids", "They belong to the group.",
+            "leader epochs", "They belong to the group, and rise with each failover and restore."));
 
     private StateTable() {}
 
@@ -119,7 +123,7 @@ final class StateTable {
 
                 <!-- Generated from StateKind and StateTable by StateTableTest. Rewrite it with -Ddocs.update. -->
 
-                `EveryStateIT` fills a database with every kind of state, passes it through each mechanism, and checks each cell of
+                `EveryStateIT` fills a database with these kinds of state, passes it through each mechanism, and checks each cell of
                 this table. A number refers to a [reason](#why-some-state-is-left-out). [What survives](../concepts/what-survives.md)
                 explains what the events mean for an application.
 
@@ -142,6 +146,8 @@ final class StateTable {
         for (int i = 0; i < reasons.size(); i++) {
             page.append("%d. %s\n".formatted(i + 1, reasons.get(i)));
         }
+        page.append("\n## Internal state\n\n| State | Why it has no row above |\n|---|---|\n");
+        BOOKKEEPING.forEach((part, reason) -> page.append("| The %s | %s |\n".formatted(part, reason)));
         return page.toString();
     }
 }

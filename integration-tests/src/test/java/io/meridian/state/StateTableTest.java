@@ -39,6 +39,7 @@ final class StateTableTest {
                     group,
                     PartSpec.of("visits", PartSpec.Scope.MAIN_GROUP, 40).movedAs(40),
                     FeatureLevels.LEVEL_4,
+                    0L,
                     ByteReader::varint,
                     (count, out) -> out.varint(count));
         }

@@ -53,8 +53,11 @@ public interface DatabasePart {
     /** Loads one item of {@link #freeze}. */
     void load(int tag, int database, ByteReader in);
 
-    /** Captures what the target of a move may not have yet. It runs in each round, under the shared lock. */
-    default void send(OutboundMove move, MoveItems out) {}
+    /**
+     * Captures what the target of a move may not have yet, including removals since an earlier round. It runs in each
+     * round, under the shared lock. It has no default, because the source drops what is not sent.
+     */
+    void send(OutboundMove move, MoveItems out);
 
     /** Applies one item of {@link #send}. Unless the part says otherwise, it replaces the state as in a snapshot. */
     default void receive(int tag, Arrival batch, ByteReader in) {

@@ -15,14 +15,13 @@ public final class ImportsPart extends ValuePart<ImportProgress> {
                 group,
                 PartSpec.of("import progress", PartSpec.Scope.MAIN_GROUP, 6).movedAs(26),
                 FeatureLevels.LEVEL_4,
+                ImportProgress.NONE,
                 ImportProgress::readFrom,
                 ImportProgress::writeTo);
     }
 
     public ImportProgress of(int database) {
-        return group.restoreLocks().isHeld(database)
-                ? RESTORING
-                : find(database).orElse(ImportProgress.NONE);
+        return group.restoreLocks().isHeld(database) ? RESTORING : get(database);
     }
 
     /** The import has ended, because an active one prevents the switch. */

@@ -89,6 +89,10 @@ public final class LeaderEpochs implements DatabasePart {
         }
     }
 
+    /** The epoch of a database's topics moves in their rows. */
+    @Override
+    public void send(OutboundMove move, MoveItems out) {}
+
     @Override
     public void drop(int database) {}
 

@@ -57,6 +57,9 @@ class LocalPart implements DatabasePart {
     }
 
     @Override
+    public void send(OutboundMove move, MoveItems out) {}
+
+    @Override
     public void drop(int database) {
         dropper.accept(database);
     }

@@ -26,6 +26,9 @@ public final class MetadataPart implements DatabasePart {
     }
 
     @Override
+    public void send(OutboundMove move, MoveItems out) {}
+
+    @Override
     public void drop(int database) {}
 
     @Override

@@ -85,6 +85,10 @@ public final class OutboundMove {
         return !state.equals(sent.put(tag, state));
     }
 
+    boolean hasSent(int tag) {
+        return sent.containsKey(tag);
+    }
+
     /** The group time up to which the previous round included changes. */
     long lastRoundMillis() {
         return lastRoundMillis;

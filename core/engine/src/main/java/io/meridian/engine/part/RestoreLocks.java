@@ -63,6 +63,10 @@ public final class RestoreLocks implements DatabasePart {
         put(LocalPart.checked(database), RestoreLock.readFrom(in));
     }
 
+    /** A lock that is held prevents the switch. */
+    @Override
+    public void send(OutboundMove move, MoveItems out) {}
+
     @Override
     public void drop(int database) {
         byDatabase.remove(database);

@@ -15,21 +15,32 @@ public abstract class ValuePart<V> implements DatabasePart {
     protected final PartContext group;
     private final PartSpec spec;
     private final int sinceLevel;
+    private final V empty;
     private final Function<ByteReader, V> reader;
     private final BiConsumer<V, ByteWriter> writer;
     private final TreeMap<Integer, V> values = new TreeMap<>();
     private long totalBytes;
 
-    /** @param sinceLevel the feature level from which it moves */
+    /**
+     * Rejects a spec that has not exactly one tag of each kind.
+     *
+     * @param sinceLevel the feature level from which it moves
+     * @param empty the value of a database that has none, which a move sends for one that was removed meanwhile
+     */
     protected ValuePart(
             PartContext group,
             PartSpec spec,
             int sinceLevel,
+            V empty,
             Function<ByteReader, V> reader,
             BiConsumer<V, ByteWriter> writer) {
+        if (spec.snapshotTags().size() != 1 || spec.moveTags().size() != 1) {
+            throw new IllegalArgumentException(spec.name() + " needs one snapshot tag and one move tag");
+        }
         this.group = group;
         this.spec = spec;
         this.sinceLevel = sinceLevel;
+        this.empty = empty;
         this.reader = reader;
         this.writer = writer;
     }
@@ -44,7 +55,13 @@ public abstract class ValuePart<V> implements DatabasePart {
         return values.get(database);
     }
 
-    public final Optional<V> find(int database) {
+    /** A database's value, or the empty one. */
+    public final V get(int database) {
+        return values.getOrDefault(database, empty);
+    }
+
+    /** A database's stored value. After a move, a removed one may be stored as the empty one. */
+    protected final Optional<V> find(int database) {
         return Optional.ofNullable(values.get(database));
     }
 
@@ -82,11 +99,16 @@ public abstract class ValuePart<V> implements DatabasePart {
 
     @Override
     public final void send(OutboundMove move, MoveItems out) {
+        if (!move.allows(sinceLevel) || (spec.scope() == PartSpec.Scope.MAIN_GROUP && !move.movesMain())) {
+            return;
+        }
+        int tag = spec.moveTags().getFirst();
         V value = toSend(move.database());
-        if (value != null
-                && move.allows(sinceLevel)
-                && (move.movesMain() || spec.scope() != PartSpec.Scope.MAIN_GROUP)) {
-            out.add(spec.moveTags().getFirst(), contentOf(value));
+        if (value != null) {
+            var _ = move.markSent(tag, value);
+            out.add(tag, contentOf(value));
+        } else if (move.hasSent(tag)) {
+            out.add(tag, contentOf(empty));
         }
     }
 

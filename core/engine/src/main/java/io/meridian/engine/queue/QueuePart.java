@@ -29,13 +29,14 @@ public final class QueuePart extends ValuePart<QueueUsage> implements TablePart 
                 group,
                 PartSpec.of("queue", PartSpec.Scope.MAIN_GROUP, 23).movedAs(23),
                 FeatureLevels.LEVEL_3,
+                QueueUsage.NONE,
                 QueueUsage::readFrom,
                 QueueUsage::writeTo);
         this.onRestored = onRestored;
     }
 
     QueueUsage usage(int database) {
-        return find(database).orElse(QueueUsage.NONE);
+        return get(database);
     }
 
     @Override

@@ -67,6 +67,7 @@ public final class GroupTopics extends ValuePart<TopicUsage> implements TablePar
                 group,
                 PartSpec.of("topics", PartSpec.Scope.MAIN_GROUP, 24).movedAs(24),
                 FeatureLevels.LEVEL_3,
+                TopicUsage.NONE,
                 TopicUsage::readFrom,
                 TopicUsage::writeTo);
         this.onRestored = onRestored;
@@ -253,7 +254,7 @@ public final class GroupTopics extends ValuePart<TopicUsage> implements TablePar
     }
 
     private TopicUsage usage(int database) {
-        return find(database).orElse(TopicUsage.NONE);
+        return get(database);
     }
 
     Effects effects() {

@@ -4,6 +4,7 @@ package io.meridian.engine.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
@@ -62,6 +63,7 @@ class NewPartTest {
                     group,
                     PartSpec.of("notes", PartSpec.Scope.MAIN_GROUP, 40).movedAs(41),
                     FeatureLevels.LEVEL_4,
+                    Bytes.EMPTY,
                     in -> in.bytes().copy(),
                     (title, out) -> out.bytes(title));
         }
@@ -116,7 +118,7 @@ class NewPartTest {
     }
 
     private static Optional<String> titleIn(GroupState state) {
-        return state.parts().get(Notes.class).find(SHOP).map(Bytes::toString);
+        return Optional.of(state.parts().get(Notes.class).get(SHOP).toString()).filter(title -> !title.isEmpty());
     }
 
     private static Optional<String> noteIn(GroupState state) {
@@ -169,6 +171,30 @@ class NewPartTest {
         assertFilled(eu.state);
         assertThat(titleIn(us.state)).isEmpty();
         assertThat(us.state.memoryBytes()).isZero();
+    }
+
+    @Test
+    void aValueThatIsRemovedDuringAMoveStaysRemoved() {
+        MovingGroup eu = groupOf("eu/0", 2);
+
+        var _ = us.move(Layout.first(us.name), "", eu, _ -> {
+            if (titleIn(eu.state).isPresent()) {
+                us.state.parts().get(Notes.class).put(SHOP, null);
+            }
+        });
+
+        assertThat(titleIn(eu.state)).isEmpty();
+        assertThat(noteIn(eu.state)).hasValue(NOTE);
+    }
+
+    @Test
+    void aValueThatCannotMoveIsRejected() {
+        PartSpec spec = PartSpec.of("visits", PartSpec.Scope.MAIN_GROUP, 40);
+        DatabasePart.Factory visits = group -> new ValuePart<Long>(
+                group, spec, FeatureLevels.LEVEL_4, 0L, ByteReader::varint, (count, out) -> out.varint(count)) {};
+
+        assertThatThrownBy(() -> new GroupKeys(1, List.of(visits)))
+                .hasMessage("visits needs one snapshot tag and one move tag");
     }
 
     @Test

@@ -61,20 +61,8 @@ class PartFormatsTest {
         Golden.assertSameText("part-formats.txt", text.toString());
     }
 
-    @Test
-    void theFilledGroupHasEveryPart() {
-        MovingGroup us = filled(FeatureLevels.LEVEL_4);
-        GroupState other = GroupState.initialized(AllCommands.TABLE, 2, 2, FeatureLevels.LEVEL_4);
-        var _ = us.move(Layout.first(us.name), "a:", new MovingGroup("eu/0", other, 0), _ -> {});
-
-        assertThat(us.state.parts().all()).allSatisfy(part -> {
-            List<Integer> tags = new ArrayList<>();
-            part.freeze((tag, _, _) -> tags.add(tag));
-            assertThat(tags).as(part.spec().name()).containsAll(part.spec().snapshotTags());
-        });
-    }
-
-    private static MovingGroup filled(int level) {
+    /** A group whose database 0 has every kind of state, except the key ownership that a move gives it. */
+    static MovingGroup filled(int level) {
         RedisCli redis = RedisCli.atLevel(level);
         redis.nowIs(MovingGroup.MILLIS);
         TestTopics topics = new TestTopics(redis);

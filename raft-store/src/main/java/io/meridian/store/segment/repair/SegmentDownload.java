@@ -16,7 +16,11 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies the missing ranges of one segment, each chunk from the nearest node that has it. Not thread-safe. */
+/**
+ * Copies the missing ranges of one segment, each chunk from the nearest node that has it. Not thread-safe.
+ *
+ * <p>It does not use {@code FileFetcher}, which reads from one peer: no single node may have all of a segment.
+ */
 final class SegmentDownload {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentDownload.class);
 
