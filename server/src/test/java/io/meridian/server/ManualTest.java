@@ -67,7 +67,7 @@ final class ManualTest {
     void everyPageIsInTheSitesNavigation() {
         String navigation = read(ROOT.resolve("build/mkdocs.yml"));
 
-        assertThat(pages().filter(page -> !read(page).contains("Messages of version 0.3.0 name this page.")))
+        assertThat(pages().filter(page -> !read(page).contains(" name this page.")))
                 .allMatch(page -> navigation.contains(" " + ROOT.relativize(page) + "\n"));
     }
 

@@ -109,8 +109,8 @@ final class DatabaseSettings {
     static final Setting<AccessToken> USER_TOKEN_SHA256 = TABLE.optional(
             "databases.<database>.users.<user>.token-sha256",
             SettingType.TOKEN_SHA256,
-            "The SHA-256 of the access token, so that the configuration holds no secret: `printf %s "
-                    + "TOKEN | sha256sum`. Kafka clients can then log in with SASL PLAIN, but not with SCRAM.");
+            "The SHA-256 of the access token, so that the configuration holds no secret: pipe `printf %s TOKEN` "
+                    + "into `sha256sum`. Kafka clients can then log in with SASL PLAIN, but not with SCRAM.");
     static final Setting<Path> USER_TOKEN_FILE = TABLE.optional(
             "databases.<database>.users.<user>.token-file",
             SettingType.PATH,

@@ -145,7 +145,7 @@ final class ConfigurationPage {
     private static String row(Setting<?> setting) {
         String fallback =
                 setting.defaultValue().map(text -> "`" + text + "`").orElse(setting.isRequired() ? "*required*" : "");
-        return "| `" + setting.name() + "` | " + setting.type().expected().replace("<", "\\<") + " | " + fallback
+        return "| `" + setting.name() + "` | " + setting.type().expected().replace("<", "&lt;") + " | " + fallback
                 + " | " + setting.doc().replace("|", "\\|")
                 + setting.alias().map(alias -> " Alias: `" + alias + "`.").orElse("") + " |\n";
     }
