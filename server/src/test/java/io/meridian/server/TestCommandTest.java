@@ -75,6 +75,7 @@ final class TestCommandTest {
                 .contains(" -Dsuite=short surefire:test\n", " -ntp -N verify\n", "console e2e short\n")
                 .contains(" -pl integration-tests,k8s -am -Dsuite=short ", " -pl chaos-tests -am -Dsuite=short ")
                 .containsPattern("unit-tests +\\d+ s  passed")
+                .containsPattern("store-tests +\\d+ s  passed")
                 .containsPattern("lint-console +\\d+ s  passed");
         assertThat(launcher.run(environment, "", "test", "full", "-o").output())
                 .contains(" surefire:test -o\n", " failsafe:verify -o\n");
