@@ -20,6 +20,8 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.meridian.time.NodeClock;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -252,6 +254,17 @@ final class ArchitectureTest {
         sizes.forEach((name, size) -> assertThat(size)
                 .as("top-level classes in %s: split the package by subject", name)
                 .isLessThanOrEqualTo(PACKAGE_CLASSES_MAX));
+    }
+
+    @Test
+    void onlyClassesWithAFallbackCreateHardLinks() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(SleepFolder|RetainedSnapshots)")
+                .should()
+                .callMethod(Files.class, "createLink", Path.class, Path.class)
+                .because("some file systems have none")
+                .check(all);
     }
 
     @Test

@@ -379,7 +379,7 @@ public final class Members {
             outgrownEpoch = epoch.getNumber();
             LOG.warn(
                     "group {} waits until its failover is corrected: it has recorded entry {} as the last, but this "
-                            + "node has entry {}. Repeat 'admin failover' if that is not running",
+                            + "node has entry {}. Repeat 'admin failover' at this node if that is not running",
                     replica.group(),
                     epoch.getTerms(0).getIndex(),
                     last.getIndex());

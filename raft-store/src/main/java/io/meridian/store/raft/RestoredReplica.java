@@ -244,11 +244,17 @@ public final class RestoredReplica {
         Files.createDirectory(links);
         List<Path> sleepers = new ArrayList<>();
         for (Path sleeper : restored.sleepers()) {
-            sleepers.add(Files.createLink(links.resolve(sleeper.getFileName()), sleeper));
+            sleepers.add(linkInto(links, sleeper));
         }
-        Path file = Files.createLink(links.resolve(restored.file().getFileName()), restored.file());
+        Path file = linkInto(links, restored.file());
         snapshots
                 .install(new Description(meta.build(), Description.ofFile(bytes, checksum)), file, sleepers)
                 .close();
+    }
+
+    private static Path linkInto(Path folder, Path file) throws IOException {
+        Path link = folder.resolve(file.getFileName());
+        SleepFolder.link(link, file);
+        return link;
     }
 }
