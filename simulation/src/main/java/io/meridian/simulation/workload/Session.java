@@ -34,6 +34,9 @@ final class Session implements AutoCloseable {
     private final Level level;
     private Answer last = Answer.NIL;
 
+    /** Whether the session is set up and outside a transaction. */
+    private boolean isReady;
+
     Session(Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout)
             throws ConnectException {
         this.scheduler = cluster.scheduler();
@@ -46,6 +49,7 @@ final class Session implements AutoCloseable {
         if (call("AUTH", database.token()) instanceof Answer.Value) {
             var _ = call("MERIDIAN", "CONSISTENCY", level.setting());
         }
+        isReady = isHealthy();
     }
 
     private Answer call(String... words) {
@@ -56,6 +60,11 @@ final class Session implements AutoCloseable {
     /** Whether the last command has succeeded. */
     boolean isHealthy() {
         return last instanceof Answer.Value;
+    }
+
+    /** Like a real client, the session continues after a temporary refusal. */
+    boolean isUsable() {
+        return isHealthy() || (isReady && lastError().startsWith("TRYAGAIN"));
     }
 
     String lastError() {
@@ -89,6 +98,7 @@ final class Session implements AutoCloseable {
     /** Appends a new value to each list in one transaction. */
     void appendToAll(List<String> keys) {
         List<String> values = keys.stream().map(_ -> history.nextValue()).toList();
+        isReady = false;
         var _ = call("MULTI");
         for (int i = 0; i < keys.size() && isHealthy(); i++) {
             var _ = call("RPUSH", keys.get(i), values.get(i));
@@ -101,6 +111,7 @@ final class Session implements AutoCloseable {
                 .mapToObj(i -> begin(new Call.Append(values.get(i)), keys.get(i), Level.LINEARIZABLE))
                 .toList();
         var _ = call("EXEC");
+        isReady = isHealthy();
         for (int i = 0; i < keys.size(); i++) {
             int position = i;
             record(Clients.KEYS, keys.get(i), values.get(i), callNanos);

@@ -94,7 +94,7 @@ public final class Workload {
     private void runSession(Database database, Level level, Consumer<Session> call) {
         try (Session session = new Session(cluster, history, database, cluster.anyServing(), level, TIMEOUT)) {
             for (int left = random.nextInt(CALLS_PER_SESSION_MAX);
-                    left >= 0 && session.isHealthy() && isUsed(database);
+                    left >= 0 && session.isUsable() && isUsed(database);
                     left--) {
                 call.accept(session);
                 scheduler.sleep(random.nextInt(200));
