@@ -124,8 +124,8 @@ public final class Routing {
 
     /** Whether every command goes to {@link #current}, which is nearly always the case. */
     @SuppressWarnings("ReferenceEquality")
-    public // every change creates a new object
-    boolean isPlain() {
+    // every change creates a new object
+    public boolean isPlain() {
         return database == null || database.now() == plain;
     }
 
@@ -191,7 +191,7 @@ public final class Routing {
      * have lost its fence.
      */
     private void requireArrived(RoutedLayout now, GroupRoute route) {
-        if (context.topology().holdsSource(clientState.databaseId(), route.name())) {
+        if (isHeldSource(route)) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
         if (isUnknown(route)
@@ -199,6 +199,10 @@ public final class Routing {
                 : mayHaveMissedMove(now, route)) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
+    }
+
+    private boolean isHeldSource(GroupRoute route) {
+        return context.topology().holdsSource(clientState.databaseId(), route.name());
     }
 
     /** Whether this node cannot tell yet which history a group has, because its replica is loading or still empty. */
@@ -290,7 +294,8 @@ public final class Routing {
         layout = now;
         // Until a group's state is known, a restore cannot be ruled out, so each command must check again.
         boolean isUnknown = isUnknown(now.main()) && !now.isKnownLocally(now.main());
-        plain = now.isSplit() || now.isHeld() || isUnknown || mayHaveMissedMove(now, now.main()) ? null : now;
+        boolean mayRefuse = isUnknown || mayHaveMissedMove(now, now.main()) || isHeldSource(now.main());
+        plain = now.isSplit() || now.isHeld() || mayRefuse ? null : now;
         if (!now.isSplit()) {
             use(now.main());
         }

@@ -15,6 +15,8 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.failpoint.Failpoint;
 import io.meridian.metadata.Database;
+import io.meridian.queue.QueueClient;
+import io.meridian.queue.Receiver;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.server.node.Serving;
 import io.meridian.store.Replica;
@@ -26,6 +28,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -195,9 +198,24 @@ final class FailedOverMoveIT {
     @ValueSource(booleans = {true, false})
     @Tag("long")
     void aSourceThatIsFailedOverDuringItsMoveWaitsForTheTarget(boolean hasSwitched) throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
+        ClusterPlan plan = THREE_REGIONS.with("queue: {destinations: {allow: \"127.0.0.0/8, no-public\"}}");
+        try (Receiver receiver = Receiver.start();
+                LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             prepareSurvivor(cluster, operator);
+            // Keeps the message due, at whichever group delivers it.
+            receiver.respond(_ -> 500);
+            QueueClient rest = new QueueClient(cluster.restUrl("ap-1"), LocalCluster.token("ap"), "");
+            assertThat(rest.post(
+                                    "/v2/publish/" + receiver.url("/job"),
+                                    "job",
+                                    "Upstash-Retries",
+                                    "20",
+                                    "Upstash-Retry-Delay",
+                                    "3000")
+                            .status())
+                    .isLessThan(300);
+            assertThat(run(cluster, "ap-1", "TOPIC.ADD orders first")).doesNotStartWith("-");
             CompletableFuture<Boolean> holds = new CompletableFuture<>();
             CompletableFuture<Boolean> proceeds = new CompletableFuture<>();
             cluster.node("eu-1").store().failpoints().arm(Failpoint.MOVE_HOLDS_COMMANDS, () -> {
@@ -217,9 +235,19 @@ final class FailedOverMoveIT {
             }
             cluster.kill("eu-1");
             cluster.start("us-1");
+            int deliveries = receiver.requests().size();
             operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
 
-            assertThat(run(cluster, "us-1", "INCR before")).startsWith("-TRYAGAIN");
+            try (Client client = cluster.client("us-1")) {
+                assertThat(client.pipeline(Collections.nCopies(3, "INCR before")))
+                        .allMatch(reply -> reply.startsWith("-TRYAGAIN"));
+            }
+            String offset = "{\"topic\":\"orders\",\"partition\":0,\"offset\":1}";
+            assertThat(rest.at(cluster.restUrl("us-1"))
+                            .post("/commit/billing/one", offset)
+                            .status())
+                    .isNotEqualTo(200);
+            assertThat(receiver.requests()).hasSize(deliveries);
 
             cluster.start("eu-1");
             Await.until(
@@ -229,6 +257,7 @@ final class FailedOverMoveIT {
             assertThat(cluster.node("us-1").topology().recordedLayout(0).map(Layout::main))
                     .contains("eu/0");
             assertThat(hasFolderOfAMove("eu-1")).isFalse();
+            Await.until("deliveries resume", () -> receiver.requests().size() > deliveries);
         }
     }
 

@@ -10,13 +10,14 @@ import java.util.Optional;
 
 /** Finds the group that has a database's topics. Thread-safe. */
 record MainGroups(Router router, TopicPolicies policies, GroupCalls calls) {
-    /** Empty for an unknown database, and while its group is below the feature level of topics. */
+    /** Empty for an unknown database, and while its group is held or below the feature level of topics. */
     Optional<GroupRoute> routeOf(int database) {
         return router.catalog()
                 .find(database)
                 .flatMap(found ->
                         calls.route(router.layouts().now(found).groups().getFirst()))
-                .filter(route -> GroupCalls.hasLevel(route.view()));
+                .filter(route -> GroupCalls.hasLevel(route.view()))
+                .filter(route -> !calls.topology().holdsSource(database, route.name()));
     }
 
     /** A database that has just been deleted gets the limits of a new one. */

@@ -93,6 +93,11 @@ final class DispatchContext {
                 router.layouts().newestRouted(database, routes.topology()).main());
     }
 
+    /** Whether a group must not deliver a database's messages, because a move may have taken them elsewhere. */
+    boolean isHeld(int database, String group) {
+        return routes.topology().holdsSource(database, group);
+    }
+
     /** Times out unanswered batches, and forgets the groups that have been removed. */
     void checkOutboxes() {
         List.copyOf(outboxes.values()).forEach(GroupOutbox::timeOutOverdue);

@@ -66,7 +66,7 @@ public final class Dispatcher implements AutoCloseable {
             // A database that the catalog lacks has no policy. Its alarm stays due, so each tick looks again.
             Database database = node.router.catalog().find(id).orElse(null);
             GroupOutbox outbox = node.outboxOf(leader.group()).orElse(null);
-            if (database != null && outbox != null && node.mayClaim) {
+            if (database != null && outbox != null && node.mayClaim && !node.isHeld(id, leader.group())) {
                 active.computeIfAbsent(id, _ -> new DatabaseDispatch(node, database, outbox))
                         .onDue(outbox, overdueMillis);
                 scheduleCheck();
