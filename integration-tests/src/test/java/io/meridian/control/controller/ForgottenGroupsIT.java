@@ -22,8 +22,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,11 +104,29 @@ final class ForgottenGroupsIT {
     }
 
     private String makeDedicated(Tenant tenant) {
-        String before = inAp.groupOf(tenant);
-        inAp.change(tenant, placement -> placement.setDedicated(true));
-        Await.until(tenant.name() + " has moved", () -> !inAp.groupOf(tenant).equals(before));
+        return relocate(tenant, () -> inAp.change(tenant, placement -> placement.setDedicated(true)));
+    }
+
+    /** The request adds a group. While a region is down, only an operator can move the database there. */
+    private String relocate(Tenant tenant, Runnable request) {
+        Set<String> before = readyGroups();
+        request.run();
+        Await.until("a group is added", () -> !before.containsAll(readyGroups()));
+        String added = readyGroups().stream()
+                .filter(group -> !before.contains(group))
+                .findFirst()
+                .orElseThrow();
+        operator.runUntilDone("ap-1", "move-database?pause-ms=20000&run=move&name=" + tenant.name() + "&to=" + added);
         var _ = inAp.awaitPlaced(tenant);
-        return inAp.groupOf(tenant);
+        assertThat(inAp.groupOf(tenant)).isEqualTo(added);
+        return added;
+    }
+
+    private Set<String> readyGroups() {
+        return cluster.node("ap-1").topology().groups().stream()
+                .filter(group -> !group.isStarting())
+                .map(group -> group.id().toString())
+                .collect(Collectors.toSet());
     }
 
     private void awaitReplayed(Tenant tenant, String line, String expected) {
@@ -128,8 +148,7 @@ final class ForgottenGroupsIT {
         Tenant shop = inAp.create("shop", "ap", "eu");
         await("ap-1", shop, "ACL SETUSER eve on", "OK");
         stopEu();
-        inAp.setReadRegions(shop);
-        var _ = inAp.awaitPlaced(shop);
+        var _ = relocate(shop, () -> inAp.setReadRegions(shop));
 
         try (Client owner = tenants.client("ap-1", shop)) {
             assertThat(owner.run("ACL DELUSER eve")).contains("not yet safe from the loss of region ap");
