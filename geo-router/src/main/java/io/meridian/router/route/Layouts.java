@@ -204,6 +204,12 @@ public final class Layouts {
                 .orElse(derived);
     }
 
+    /** Whether one of a database's groups is the {@linkplain Topology#holdsSource held source} of a move. */
+    public boolean hasHeldSource(Database database) {
+        return now(database).groups().stream()
+                .anyMatch(group -> context.topology().holdsSource(database.id(), group));
+    }
+
     /** The ids of the databases that have taken part in a move. Costs time in proportion to their number. */
     public SortedSet<Integer> movedDatabases(Topology topology) {
         SortedSet<Integer> ids = new TreeSet<>(topology.movedDatabases());

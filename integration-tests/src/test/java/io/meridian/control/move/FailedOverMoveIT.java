@@ -3,8 +3,11 @@ package io.meridian.control.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.DatabaseProbe;
+import io.meridian.cluster.DatabaseProbe.Ports;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.Operator;
 import io.meridian.engine.Args;
@@ -30,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -198,7 +202,9 @@ final class FailedOverMoveIT {
     @ValueSource(booleans = {true, false})
     @Tag("long")
     void aSourceThatIsFailedOverDuringItsMoveWaitsForTheTarget(boolean hasSwitched) throws Exception {
-        ClusterPlan plan = THREE_REGIONS.with("queue: {destinations: {allow: \"127.0.0.0/8, no-public\"}}");
+        ClusterPlan plan = THREE_REGIONS
+                .with("queue: {destinations: {allow: \"127.0.0.0/8, no-public\"}}")
+                .with("operators: {root: {token: none, role: admin}}");
         try (Receiver receiver = Receiver.start();
                 LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
@@ -248,6 +254,9 @@ final class FailedOverMoveIT {
                             .status())
                     .isNotEqualTo(200);
             assertThat(receiver.requests()).hasSize(deliveries);
+            assertThat(operator.refusal("us-1", "export?database=default&dry-run"))
+                    .contains("waits for its move");
+            assertThat(operator.post("us-1", "doctor").body()).containsPattern("critical +move-stuck");
 
             cluster.start("eu-1");
             Await.until(
@@ -258,6 +267,56 @@ final class FailedOverMoveIT {
                     .contains("eu/0");
             assertThat(hasFolderOfAMove("eu-1")).isFalse();
             Await.until("deliveries resume", () -> receiver.requests().size() > deliveries);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aBackupWaitsForTheTargetToo() throws Exception {
+        ClusterPlan plan = THREE_REGIONS
+                .withKafka()
+                .with(DatabaseProbe.SETTINGS)
+                .with("backup: {folder: " + Files.createDirectory(folder.resolve("backups")) + "}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            prepareSurvivor(cluster, operator);
+            JsonNode created = Ports.of(cluster, "ap-1")
+                    .owner()
+                    .post("/v2/redis/database", "{'name':'shop','primary_region':'ap','read_regions':['eu','us']}")
+                    .ok();
+            DatabaseProbe shop = new DatabaseProbe(
+                    Ports.of(cluster, "eu-1"),
+                    Map.of(
+                            "id",
+                            created.get("database_id").asText(),
+                            "token",
+                            created.get("password").asText()));
+            shop.awaitServed();
+            cluster.node("eu-1").store().failpoints().arm(Failpoint.MOVE_HOLDS_COMMANDS, () -> cluster.stop("us-1"));
+            operator.runUntilDone(
+                    "ap-1",
+                    "move-database?pause-ms=20000&to=eu/0&run=1&name="
+                            + created.get("name").asText());
+            shop.write("SET moved 1");
+            cluster.kill("ap-1", "eu-1");
+            cluster.start("us-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+            DatabaseProbe held = shop.at(Ports.of(cluster, "us-1"));
+            String state = "GET /v2/redis/list-backup/{id} -> /0/state";
+
+            var _ = held.send("POST /v2/redis/create-backup/{id}?wait=5 | {'name':'held'}");
+            assertThat(held.write(state).asText()).isEqualTo("pending");
+
+            cluster.start("eu-1");
+            Await.until(
+                    "the backup is complete", () -> held.send(state).asText().equals("completed"));
+            Await.until(
+                    "the move has ended",
+                    () -> cluster.node("us-1").topology().move().isEmpty());
+            String backup =
+                    held.write("GET /v2/redis/list-backup/{id} -> /0/backup_id").asText();
+            held.write("POST /v2/redis/restore-backup/{id}?wait=50 | {'backup_id':'" + backup + "'}");
+            held.write("AWAIT POST /exists/moved | Meridian-Consistency: linearizable -> /result >= 1");
         }
     }
 

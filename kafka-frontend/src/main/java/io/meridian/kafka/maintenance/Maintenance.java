@@ -95,7 +95,9 @@ public final class Maintenance implements AutoCloseable {
             Due due = waiting.remove();
             // A database that the catalog lacks keeps its records. It stays due, so each tick looks again.
             Database database = router.catalog().find(due.database).orElse(null);
-            if (database == null || !due.leader.isLeader()) {
+            if (database == null
+                    || !due.leader.isLeader()
+                    || calls.topology().holdsSource(due.database, due.leader.group())) {
                 busy.remove(due);
                 continue;
             }

@@ -81,6 +81,16 @@ final class Diagnosis {
     }
 
     private static Finding ofMove(ClusterDiagnostics diagnostics, MoveRecord move) {
+        if (diagnostics.topology().holdsSource(move.getDatabase(), move.getSource())) {
+            return new Finding(
+                    Severity.CRITICAL,
+                    "move-stuck",
+                    "group " + move.getSource() + " refuses a database's commands, because it was failed over during: "
+                            + move.getDescription(),
+                    "Give group " + move.getTarget() + " a leader: start its nodes, or fail it over. "
+                            + "'meridian admin cancel-move' ends the wait, but the writes that the target has "
+                            + "accepted may then become lost writes.");
+        }
         return diagnostics.topology().groups().stream()
                 .filter(group -> List.of(move.getSource(), move.getTarget())
                         .contains(group.id().toString()))

@@ -140,7 +140,7 @@ public final class Exports implements AutoCloseable {
         if (request.isDryRun()) {
             Database database = database(request);
             Optional<List<Replica>> replicas = servingOf(layouts.now(database.id()));
-            if (replicas.isEmpty()) {
+            if (replicas.isEmpty() || layouts.hasHeldSource(database)) {
                 return notServed(database);
             }
             long count = 0;
@@ -160,7 +160,10 @@ public final class Exports implements AutoCloseable {
         return Outcome.refused("this node knows no such export: the node was restarted, or another export has started");
     }
 
-    private static Outcome notServed(Database database) {
+    private Outcome notServed(Database database) {
+        if (layouts.hasHeldSource(database)) {
+            return Outcome.refused("database " + database.name() + " waits for its move's target: see 'admin doctor'");
+        }
         return Outcome.refused("this node has no serving replica of database " + database.name()
                 + ": ask another node, see 'admin replicas'");
     }
@@ -177,7 +180,7 @@ public final class Exports implements AutoCloseable {
             Database database = database(request);
             Layout layout = layouts.now(database.id());
             Optional<List<Replica>> replicas = servingOf(layout);
-            if (replicas.isEmpty()) {
+            if (replicas.isEmpty() || layouts.hasHeldSource(database)) {
                 return notServed(database);
             }
             run = findOrStart(name, database, layout, replicas.get());

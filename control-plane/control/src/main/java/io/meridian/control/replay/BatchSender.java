@@ -97,6 +97,10 @@ final class BatchSender {
         Database definition = router.catalog()
                 .find(database)
                 .orElseThrow(() -> new ReplayStoppedException("database " + database + " has been deleted"));
+        if (router.layouts().hasHeldSource(definition)) {
+            throw new ReplayStoppedException(
+                    "database " + definition.name() + " waits for its move's target: see 'admin doctor'");
+        }
         Layout layout = router.layouts().now(definition);
         long memoryBytesMax = router.host().memoryBytesMax(database);
         ReplayBatch batch = new ReplayBatch();

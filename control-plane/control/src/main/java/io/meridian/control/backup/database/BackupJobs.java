@@ -86,6 +86,7 @@ final class BackupJobs implements AutoCloseable {
         BackupLists.in(list, BackupRecord.State.PENDING)
                 .forEach(backup -> layout.groups().stream()
                         .filter(group -> PartWriter.lacksPart(backup, layout, group))
+                        .filter(group -> !context.groups().topology().holdsSource(database, group))
                         .flatMap(group -> context.leading(group).stream())
                         .forEach(replica -> jobs.startIfDue(
                                 "database-backup-" + replica.group(),

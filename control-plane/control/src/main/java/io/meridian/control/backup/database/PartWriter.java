@@ -124,6 +124,9 @@ final class PartWriter {
             }
             clock.sleep(PAUSE_MILLIS); // polls: a replica does not signal a new epoch
         }
+        if (context.groups().topology().holdsSource(database, replica.group())) {
+            throw JobException.retryable("the target of the database's move may have later writes");
+        }
     }
 
     private void write(Layout layout, BackupStorage.Upload upload) throws InterruptedException {
