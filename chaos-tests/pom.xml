@@ -87,23 +87,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The drills mostly wait, so they run concurrently with the other clusters. This order starts the two longest
-         classes first. -->
-    <profile>
-      <id>two-test-processes</id>
-      <activation>
-        <jdk>[25,)</jdk>
-        <property>
-          <name>suite</name>
-          <value>long</value>
-        </property>
-      </activation>
-      <properties>
-        <forkCount>2</forkCount>
-        <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
-      </properties>
-    </profile>
-  </profiles>
 </project>

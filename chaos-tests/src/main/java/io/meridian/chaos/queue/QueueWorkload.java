@@ -94,6 +94,11 @@ public final class QueueWorkload implements AutoCloseable {
         workflows = new WorkflowHost(root, client, keys, events, folder.resolve("workflow.log"));
     }
 
+    /** Multiplies the clients' pauses. Call it before {@link #start}. */
+    public void slowDown(int factor) {
+        clients.slowDown(factor);
+    }
+
     /** Starts the schedules and the clients. */
     public void start() {
         for (String label : SCHEDULES) {

@@ -96,8 +96,8 @@ final class SlowDiskDrill implements Drill {
 
     /** Waits until the mean of a histogram's new samples is slow, or fast. */
     private static void awaitMean(Symptoms symptoms, String node, String histogram, boolean isSlow) {
-        double countBefore = symptoms.metric(node, histogram + "_count");
-        double sumBefore = symptoms.metric(node, histogram + "_sum");
+        double countBefore = symptoms.findMetric(node, histogram + "_count");
+        double sumBefore = symptoms.findMetric(node, histogram + "_sum");
         symptoms.await(histogram + " of " + node + (isSlow ? " is high" : " is low"), () -> {
             double count = symptoms.metric(node, histogram + "_count") - countBefore;
             double mean = symptoms.observe((symptoms.metric(node, histogram + "_sum") - sumBefore) / count);

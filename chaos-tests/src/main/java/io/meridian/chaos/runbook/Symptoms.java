@@ -161,9 +161,16 @@ public final class Symptoms {
                 .orElse(Double.NaN);
     }
 
+    /** Like {@link #metric}, but waits until the node reports it. */
+    double findMetric(String node, String name, String... labels) {
+        return find(
+                node + " reports " + name,
+                () -> Optional.of(metric(node, name, labels)).filter(Double::isFinite));
+    }
+
     /** Waits until a counter has increased by this amount. */
     void awaitIncrease(String node, String name, double amount, String... labels) {
-        double before = metric(node, name, labels);
+        double before = findMetric(node, name, labels);
         await(name + " of " + node + " increases", () -> observe(metric(node, name, labels) - before) >= amount);
     }
 

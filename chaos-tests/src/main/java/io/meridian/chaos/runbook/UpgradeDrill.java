@@ -35,6 +35,9 @@ final class UpgradeDrill implements Drill {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
 
+    /** At their full rates the three workloads saturate two cores, and a node then needs over a minute to start. */
+    private static final int SLOWDOWN = 5;
+
     private record Services(ManagementClient api, KafkaClients kafka) {}
 
     private final Path root;
@@ -93,6 +96,9 @@ final class UpgradeDrill implements Drill {
                 if (obstacle.isEmpty()) {
                     queue.hostWorkflows(root, out);
                 }
+                clients.slowDown(SLOWDOWN);
+                topic.slowDown(SLOWDOWN);
+                queue.slowDown(SLOWDOWN);
                 topic.start();
                 queue.start();
                 upgrade(deployment, clients, node -> {
@@ -117,7 +123,7 @@ final class UpgradeDrill implements Drill {
 
     private void upgrade(Deployment deployment, Appenders clients, Consumer<String> restart) throws IOException {
         Symptoms symptoms = deployment.symptoms();
-        long before = Math.round(symptoms.metric(deployment.leader(), "meridian_group_level"));
+        long before = Math.round(symptoms.findMetric(deployment.leader(), "meridian_group_level"));
         configureRaft(deployment, ", level-max: " + before);
         install(Build.NEXT, "is upgraded", deployment, clients, restart);
         awaitLevel(deployment, before);

@@ -74,6 +74,11 @@ public final class TopicWorkload implements AutoCloseable {
         this.admin = new OffsetObserver(topic, regions.getFirst(), groups);
     }
 
+    /** Multiplies the producers' pauses. Call it before {@link #start}. */
+    public void slowDown(int factor) {
+        producing.slowDown(factor);
+    }
+
     /** Creates the topic in a cluster that is ready, and returns once every producer has had a record acknowledged. */
     public void start() {
         await("the topic is created", admin::createTopic);

@@ -36,6 +36,7 @@ public final class Appenders implements AutoCloseable {
     private final Queue<Observation> observations = new ConcurrentLinkedQueue<>();
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
     private volatile boolean isStopped;
+    private volatile int slowdown = 1;
 
     /** Starts the clients. */
     public Appenders(Cluster cluster, String key) {
@@ -48,6 +49,11 @@ public final class Appenders implements AutoCloseable {
         }
     }
 
+    /** Multiplies the clients' pauses. */
+    public void slowDown(int factor) {
+        slowdown = factor;
+    }
+
     /** @param step returns whether the connection is still usable */
     private void start(String node, Predicate<RespConnection> step) {
         Runnable client = () -> {
@@ -56,7 +62,7 @@ public final class Appenders implements AutoCloseable {
                         RespConnection.open(cluster.resp(node), cluster.layout().token(), REPLY_TIMEOUT)) {
                     NodeCommands.level(connection, Level.EVENTUAL);
                     while (!isStopped && step.test(connection)) {
-                        LockSupport.parkNanos(PAUSE.toNanos());
+                        LockSupport.parkNanos(PAUSE.toNanos() * slowdown);
                     }
                 } catch (JedisException unavailable) {
                     LockSupport.parkNanos(PAUSE_TO_CONNECT.toNanos());

@@ -14,20 +14,27 @@ public final class Loops {
     private final List<Thread> threads = new ArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private CountDownLatch stop = new CountDownLatch(1);
+    private int slowdown = 1;
 
     public Loops(Random random) {
         this.random = random;
+    }
+
+    /** Multiplies the pauses of the loops that start from now on. */
+    public void slowDown(int factor) {
+        slowdown = factor;
     }
 
     /** Starts a loop. Each pause is between half and one and a half times the given one. */
     public void repeat(long pauseMillis, Runnable step) {
         Random own = new Random(random.nextLong());
         CountDownLatch stopped = stop;
+        long millis = pauseMillis * slowdown;
         threads.add(Thread.ofPlatform().daemon().name("client").start(() -> {
             try {
                 do {
                     step.run();
-                } while (!stopped.await(pauseMillis / 2 + own.nextLong(pauseMillis), TimeUnit.MILLISECONDS));
+                } while (!stopped.await(millis / 2 + own.nextLong(millis), TimeUnit.MILLISECONDS));
             } catch (RuntimeException | InterruptedException failed) {
                 failures.add(failed + " at " + List.of(failed.getStackTrace()));
             }
