@@ -99,10 +99,6 @@ public final class SimulateCommand implements Callable<Integer> {
     boolean showsHelp;
 
     public static void main(String[] arguments) {
-        // Otherwise the workers would finish their scenarios after Ctrl-C.
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
         System.exit(commandLine().execute(arguments));
     }
 
@@ -217,9 +213,7 @@ public final class SimulateCommand implements Callable<Integer> {
             }
             return failures.isEmpty() ? judge(campaign.coverage()) : VIOLATED;
         } finally {
-            for (Worker worker : pool) {
-                worker.close();
-            }
+            pool.forEach(Worker::close);
         }
     }
 

@@ -28,6 +28,7 @@ public final class Campaign {
     /** One scenario in this many runs again in a new order, or on another worker, to detect nondeterminism. */
     private static final int SCENARIOS_PER_REPEAT = 20;
 
+    private static final int FEW_PAIRS = 4;
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
 
     private final Settings settings;
@@ -99,17 +100,20 @@ public final class Campaign {
                 : Optional.of(new Job(RandomPlans.of(nextSeed()), OptionalLong.empty()));
     }
 
-    /** Alternates between the odd seeds, and the even ones whose pair has yet to overlap. */
+    /**
+     * Alternates between odd and even seeds. It skips an even one whose pair has overlapped, unless so few are missing
+     * that they would take half of all scenarios.
+     */
     private long nextSeed() {
         if (started++ % 2 == 0) {
             lastOdd += 2;
             return lastOdd;
         }
         List<Pair> missing = coverage.missing();
+        boolean skips = started / 2 % FEW_PAIRS < missing.size();
         do {
             lastEven += 2;
-        } while (!missing.isEmpty()
-                && !missing.contains(RandomPlans.pairOf(lastEven).orElseThrow()));
+        } while (skips && !missing.contains(RandomPlans.pairOf(lastEven).orElseThrow()));
         return lastEven;
     }
 
@@ -152,16 +156,18 @@ public final class Campaign {
     }
 
     private synchronized String summary() {
+        List<Pair> missing = coverage.missing();
         return String.format(
                 Locale.ROOT,
-                "%d s: %d scenarios (%.1f a minute, %.0f simulated minutes), %d failed, %d of %d pairs",
+                "%d s: %d scenarios (%.1f a minute, %.0f simulated minutes), %d failed, %d of %d pairs%s",
                 elapsed().toSeconds(),
                 finished,
                 finished * 60_000.0 / Math.max(1, elapsed().toMillis()),
                 simulatedSeconds / 60,
                 failures.size(),
-                Pair.ALL.size() - coverage.missing().size(),
-                Pair.ALL.size());
+                Pair.ALL.size() - missing.size(),
+                Pair.ALL.size(),
+                missing.isEmpty() || missing.size() > FEW_PAIRS ? "" : ", without " + missing);
     }
 
     public Coverage coverage() {

@@ -12,12 +12,15 @@ import io.meridian.simulation.scenario.WorkerMain;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,16 @@ public final class Worker implements AutoCloseable {
             -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false -Dio.netty.recycler.maxCapacityPerThread=0
             -Dio.netty.processId=1 -Dio.netty.machineId=02:00:00:00:00:01 -Dio.grpc.netty.useCustomAllocator=false
             """;
+
+    /** The exit statuses after SIGINT and SIGTERM. */
+    private static final Set<Integer> STOPPED = Set.of(130, 143);
+
+    private static final Set<Jvm> RUNNING = ConcurrentHashMap.newKeySet();
+
+    static {
+        // Otherwise the JVMs would finish their scenarios after Ctrl-C, and leave their files in memory.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> RUNNING.forEach(Jvm::stop)));
+    }
 
     private final Build build;
     private @Nullable Jvm jvm;
@@ -118,13 +131,18 @@ public final class Worker implements AutoCloseable {
             }
             process = builder.start();
             reports = process.inputReader(StandardCharsets.UTF_8);
+            RUNNING.add(this);
         }
 
-        void stop() throws IOException {
-            process.outputWriter(StandardCharsets.UTF_8).close();
+        synchronized void stop() {
             process.destroy();
             process.onExit().join();
-            Disks.delete(folder);
+            try {
+                Disks.delete(folder);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+            RUNNING.remove(this);
         }
     }
 
@@ -150,6 +168,9 @@ public final class Worker implements AutoCloseable {
             }
             other.append(line).append('\n');
         }
+        if (STOPPED.contains(running.process.onExit().join().exitValue())) {
+            throw new IOException("a signal has stopped the worker");
+        }
         String evidence =
                 "the worker's JVM has exited:\n" + other + Files.readString(running.folder.resolve("errors.log"));
         close();
@@ -157,7 +178,7 @@ public final class Worker implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         Jvm stopping = jvm;
         jvm = null;
         if (stopping != null) {
