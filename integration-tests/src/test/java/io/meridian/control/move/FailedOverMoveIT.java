@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests failover to a region that missed all or part of a move. The database starts in ap/0. */
+@Tag("long")
 final class FailedOverMoveIT {
     private static final ClusterPlan PLAN =
             new ClusterPlan(List.of("ap", "eu"), 1, 0, "").withGroups(2).with("raft: {election: 700ms}");
@@ -51,13 +52,13 @@ final class FailedOverMoveIT {
             new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "").with("raft: {election: 700ms}");
     private static final Layout FIRST = Layout.first("ap/0");
     private static final String MOVE = "move-database?pause-ms=20000&name=default&to=";
+    private static final String LOST_WRITES = ".*/lost/.*/database-0\\.resp";
     private static final String FAIL_OVER = "fail-over?from=ap&to=eu&run=last";
 
     @TempDir
     private Path folder;
 
     @Test
-    @Tag("long")
     void oldKeysAreKeptUntilEveryRegionHasTheNewCopyOrAnOperatorDiscardsThem() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
                 Operator operator = new Operator(cluster)) {
@@ -96,7 +97,6 @@ final class FailedOverMoveIT {
     /** The surviving region has the new layout in its metadata, but none of the target's copy, or only its start. */
     @ParameterizedTest
     @CsvSource({"'', true, true", "p:, true, false", "'', false, false", "p:, false, false"})
-    @Tag("long")
     void keysFallBackToTheSourceIfTheTargetIsIncomplete(String prefix, boolean hasLeft, boolean hasStarted)
             throws Exception {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
@@ -126,7 +126,6 @@ final class FailedOverMoveIT {
 
     /** This state arises after 'discard-old-keys', or after a move by version 0.1. */
     @Test
-    @Tag("long")
     void databaseWithoutAnyCopyIsReportedByTheDryRunAndBecomesWritable() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
                 Operator operator = new Operator(cluster)) {
@@ -143,7 +142,6 @@ final class FailedOverMoveIT {
 
     /** Simulates a restore that omitted a group. No failover took place, so nobody has accepted the loss yet. */
     @Test
-    @Tag("long")
     void keysWithoutAnyCopyAreAbandonedOnlyByAnOperator() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder);
                 Operator operator = new Operator(cluster)) {
@@ -182,7 +180,6 @@ final class FailedOverMoveIT {
     }
 
     @Test
-    @Tag("long")
     void aMissedMoveStandsIfTheSurvivorsHaveOnlyRead() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
                 Operator operator = new Operator(cluster)) {
@@ -200,7 +197,6 @@ final class FailedOverMoveIT {
     /** Region us has the move's record, but neither half of its switch. A write there would undo the switch. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("long")
     void aSourceThatIsFailedOverDuringItsMoveWaitsForTheTarget(boolean hasSwitched) throws Exception {
         ClusterPlan plan = THREE_REGIONS
                 .with("queue: {destinations: {allow: \"127.0.0.0/8, no-public\"}}")
@@ -271,7 +267,6 @@ final class FailedOverMoveIT {
     }
 
     @Test
-    @Tag("long")
     void aBackupWaitsForTheTargetToo() throws Exception {
         ClusterPlan plan = THREE_REGIONS
                 .withKafka()
@@ -320,9 +315,53 @@ final class FailedOverMoveIT {
         }
     }
 
+    @Test
+    void aReplayWaitsForTheTargetToo() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
+                Operator operator = new Operator(cluster)) {
+            prepareSurvivor(cluster, operator);
+            CompletableFuture<Boolean> holds = new CompletableFuture<>();
+            CompletableFuture<Boolean> proceeds = new CompletableFuture<>();
+            cluster.node("eu-1").store().failpoints().arm(Failpoint.MOVE_HOLDS_COMMANDS, () -> {
+                holds.complete(true);
+                proceeds.join();
+            });
+            operator.post("ap-1", "move-database?pause-ms=2000&name=default&to=eu/0&run=1");
+            Await.until("the switch is next", holds::isDone);
+            cluster.stop("us-1");
+            // The nodes stop holding commands after the pause.
+            awaitReply(cluster, "ap-1", "SET lost 1", "OK");
+            cluster.kill("ap-1");
+            proceeds.complete(true);
+            cluster.kill("eu-1");
+            cluster.start("us-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+            cluster.start("ap-1");
+            Await.until("the lost write is listed", () -> hasFile("ap-1", LOST_WRITES));
+
+            Await.until(
+                    "the replay stops",
+                    () -> operator.post("ap-1", "replay-lost?run=3").body().contains("waits for its move"));
+
+            cluster.start("eu-1");
+            Await.until(
+                    "the move has ended",
+                    () -> cluster.node("ap-1").topology().move().isEmpty());
+            operator.runUntilDone("ap-1", "replay-lost?run=4");
+            awaitReply(cluster, "us-1", "GET lost", "1");
+        }
+    }
+
+    private boolean hasFile(String node, String pattern) {
+        try (Stream<Path> files = Files.walk(folder.resolve(node))) {
+            return files.anyMatch(file -> file.toString().matches(pattern));
+        } catch (IOException | UncheckedIOException _) {
+            return false;
+        }
+    }
+
     /** The last target's log lacks the writes that the first one acknowledged. */
     @Test
-    @Tag("long")
     void theKeysOfSeveralMissedMovesAreExported() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
                 Operator operator = new Operator(cluster)) {
@@ -389,7 +428,6 @@ final class FailedOverMoveIT {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("long")
     void writesAtASourceThatMissedTheSwitchAreKeptAsLostWrites(boolean isLogCompacted) throws Exception {
         ClusterPlan plan = new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, "")
                 .with("raft: {level-max: 3, election: 700ms, retained-log-bytes: " + (isLogCompacted ? "0" : "1GiB")
@@ -449,7 +487,6 @@ final class FailedOverMoveIT {
 
     /** Region us misses some writes to ap/0, then a prefix move. The move's target keeps the writes to that prefix. */
     @Test
-    @Tag("long")
     void writesCopiedByAMoveAreNotReplayed() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS, folder);
                 Operator operator = new Operator(cluster)) {
@@ -468,14 +505,7 @@ final class FailedOverMoveIT {
             cluster.start("eu-1");
             cluster.start("ap-1");
 
-            Path lost = folder.resolve("ap-1/store/lost");
-            Await.until("the lost writes are listed", () -> {
-                try (Stream<Path> files = Files.walk(lost)) {
-                    return files.anyMatch(file -> file.endsWith("database-0.resp"));
-                } catch (IOException | UncheckedIOException _) {
-                    return false;
-                }
-            });
+            Await.until("the lost writes are listed", () -> hasFile("ap-1", LOST_WRITES));
             assertThat(lostFile("ap-1", "database-0.resp"))
                     .contains("q:n", "q:m")
                     .doesNotContain("p:");
