@@ -18,10 +18,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that revoke a right succeed only once another region has them. The database's home is us. */
+@Tag("long")
 final class RevokedRightsIT {
     private static final ClusterPlan PLAN = new ClusterPlan(List.of("us", "eu"), 1, 0, "");
     private static final String TOKEN = LocalCluster.token("us");

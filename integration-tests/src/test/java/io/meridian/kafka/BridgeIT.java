@@ -185,6 +185,7 @@ class BridgeIT {
     }
 
     @Test
+    @Tag("long")
     void aBlockedReaderWaitsForATopicThatDoesNotExistYet() {
         try (Client redis = redis();
                 Client reader = redis()) {

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the operator gets if a partitioned region could not retain its log. */
+@Tag("long")
 final class IncompleteLostWritesIT {
     private static final String IDLE =
             "  idle: {id: 7, home: ap, sleep-after: 1s, users: {default: {token: idle-token}}}\n";

@@ -174,6 +174,7 @@ class SaslIT {
     }
 
     @Test
+    @Tag("long")
     void eachUserHasASaltOfItsOwnWhichAllItsPasswordsShare() {
         Tenant tenant = kafka.newTenant();
         String ann = KafkaFixture.unique("ann");

@@ -348,6 +348,7 @@ final class DatabaseApiIT {
     }
 
     @Test
+    @Tag("long")
     void upstashsMcpServerWorksUnchanged() {
         String readOnly = alice.post("/v2/api-key", "{'name':'mcp','read_only':true}")
                 .ok()

@@ -12,10 +12,12 @@ import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One database, whose plan promises more than the node has, is filled beside a small one. */
+@Tag("long")
 final class FullNodeIT {
     @Test
     void aSmallDatabaseKeepsRoomAndOperatorsLearnTheCause(@TempDir Path folder) throws Exception {

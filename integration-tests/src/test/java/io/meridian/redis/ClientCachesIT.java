@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,7 @@ final class ClientCachesIT {
     @SuppressWarnings("deprecation")
     @ParameterizedTest
     @CsvSource({"us-1,false", "eu-1,false", "us-1,true", "eu-1,true"})
+    @Tag("long")
     void lettuceCacheFollowsItsNode(String node, boolean isBroadcast) {
         Map<String, String> cached = new ConcurrentHashMap<>();
         TrackingArgs tracking = TrackingArgs.Builder.enabled();

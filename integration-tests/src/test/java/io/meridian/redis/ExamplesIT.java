@@ -166,6 +166,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void usersSeeTheirProfileChangesInEveryRegion() throws Exception {
         Program python = Program.requirePython("fastapi, httpx", "apt install python3-fastapi python3-httpx");
         String[] service = {"-m", "uvicorn", "--app-dir", example("profiles"), "profiles:app", "--port", "0"};
@@ -202,6 +203,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void basketIsVisibleInAnotherRegion() throws Exception {
         String server = example("sessions/baskets.js");
         try (Server europe = Server.start(node(), "eu-1", server);
@@ -254,6 +256,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void chatPageShowsAndSendsMessages() throws Exception {
         String asia = CLUSTER.get().restUrl("ap-1");
         try (Browser browser = Browser.start();
@@ -281,6 +284,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void viewsAreRecordedAtTheEdgeAndCountedAtHome() {
         for (String visitor : List.of("ada", "grace", "ada")) {
             run(node(), "eu-1", example("analytics/record.js"), "/prices", visitor);
@@ -292,6 +296,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void playersSeeTheirPointsImmediately() {
         String board = example("leaderboard/leaderboard.js");
 
@@ -304,6 +309,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void aJobOutlivesItsWorker() throws Exception {
         Program python = Program.requirePython("redis, requests", "apt install python3-redis python3-requests");
         List<String> work = line(python, example("job-queue/links.py"), "work");
@@ -421,6 +427,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void flagIsCachedAndInvalidatedOnChange() throws Exception {
         try (Server shop = Server.start(node(), "eu-1", example("feature-flags/shop.js"));
                 Client home = CLUSTER.get().client("us-1");

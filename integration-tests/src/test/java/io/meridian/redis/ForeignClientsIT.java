@@ -29,6 +29,7 @@ final class ForeignClientsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("long")
     void nodeRedisWorks(int protocol) {
         Program.requireNode().runChecks("js/node-redis.mjs", 11, resp("us-1", protocol));
     }
@@ -84,6 +85,7 @@ final class ForeignClientsIT {
     }
 
     @Test
+    @Tag("long")
     void pythonRequestsWorks() {
         Program.requirePython("requests", "apt install python3-requests").runChecks("python/rest.py", 5, rest());
     }

@@ -99,6 +99,7 @@ final class RedissonIT {
     }
 
     @Test
+    @Tag("long")
     void abandonedLockExpires() throws Exception {
         RLock held = home.getLock("left");
         assertThat(held.tryLock(0, 1, TimeUnit.HOURS)).isTrue();
@@ -111,6 +112,7 @@ final class RedissonIT {
     }
 
     @Test
+    @Tag("long")
     void semaphoreCountsPermitsAndBlocks() throws Exception {
         RSemaphore semaphore = home.getSemaphore("permits");
         assertThat(semaphore.trySetPermits(2)).isTrue();
@@ -132,6 +134,7 @@ final class RedissonIT {
     }
 
     @Test
+    @Tag("long")
     void queuesAndMessagesReachTheOtherRegion() throws Exception {
         RBlockingQueue<String> queue = remote.getBlockingQueue("jobs");
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
@@ -144,6 +147,7 @@ final class RedissonIT {
     }
 
     @Test
+    @Tag("long")
     void mapEntriesExpire() {
         RMapCache<String, String> map = home.getMapCache("map");
         map.fastPut("short", "v", 1, TimeUnit.HOURS);

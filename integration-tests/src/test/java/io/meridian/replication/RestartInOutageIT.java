@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts a node while a database's home region is down. */
+@Tag("long")
 final class RestartInOutageIT {
     private static final String PASSWORD = "p".repeat(40);
 
@@ -72,7 +73,6 @@ final class RestartInOutageIT {
     }
 
     @Test
-    @Tag("long")
     void nodeWithoutAReplicaReadsFromItsUpstreamsDisk() throws Exception {
         ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 2, 0, "").with("raft: {election: 700ms}");
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
@@ -103,7 +103,6 @@ final class RestartInOutageIT {
 
     /** The last entry reaches one of three voters and the learner, so it is in their logs but not committed. */
     @Test
-    @Tag("long")
     void restartedNodeShowsNoUncommittedEntryAndItsWrongClockExpiresNothing() throws Exception {
         ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 3, 0, "")
                 .with("raft: {election: 1s}")

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Passes a pod's environment and files to the real launcher, to check that it would start as the intended node. */
+@Tag("long")
 class NodeConfigurationIT {
     @TempDir
     private static Path secrets;
@@ -28,7 +29,6 @@ class NodeConfigurationIT {
     /** One pod per overlay is enough: {@link ManifestsTest} shows that the others differ only in their names. */
     @ParameterizedTest
     @CsvSource({"base, local, 3, 1", "ap-south, ap-south, 9, 3", "chart-eu-west, eu-west, 9, 3"})
-    @Tag("long")
     void aPodIsANodeOfItsRegion(String name, String region, int nodes, int regions) throws Exception {
         Manifests manifests = Manifests.read(name);
         String pod = manifests.podNames().getLast();
@@ -43,7 +43,6 @@ class NodeConfigurationIT {
     }
 
     @Test
-    @Tag("long")
     void podMissingFromTheConfigurationJoinsItsRegion() throws Exception {
         Program.Result result = new Kubelet(Manifests.read("us-east"), secrets, folder).check("meridian-us-east-3");
 

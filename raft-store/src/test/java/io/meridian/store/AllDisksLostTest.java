@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All voters come back empty and can reach a learner; in {@link LostDiskTest} they bootstrap without reaching it. */
+@Tag("long")
 final class AllDisksLostTest {
     private static final List<String> VOTERS = List.of("a", "b", "c");
 
@@ -44,7 +45,6 @@ final class AllDisksLostTest {
 
     /** The other two are a majority, and find no copy. */
     @Test
-    @Tag("long")
     void oneVoterThatKnowsOfACopyBlocksTheBootstrap() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
             LostDiskTest.startWithCopy(cluster);
@@ -68,7 +68,6 @@ final class AllDisksLostTest {
     }
 
     @Test
-    @Tag("long")
     void aCopyThatIsOnlyInTheLogCounts() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
             leaveCopyInLog(cluster);
@@ -80,7 +79,6 @@ final class AllDisksLostTest {
     }
 
     @Test
-    @Tag("long")
     void aLearnerThatHasNotOpenedItsFilesIsWaitedForAtALaterVersionToo() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
             LostDiskTest.startWithCopy(cluster);
@@ -107,7 +105,6 @@ final class AllDisksLostTest {
 
     @Test
     @Timeout(120)
-    @Tag("long")
     void aCopyThatIsOnlyInTheLogCountsWhileRaftRestarts() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
             leaveCopyInLog(cluster);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A replica with damaged files stays out of its group, gives advice and deletes nothing; the others continue. */
+@Tag("long")
 final class DamagedReplicaTest {
     private static final String DESCRIPTION = "__raft_snapshot_meta";
 
@@ -53,7 +54,6 @@ final class DamagedReplicaTest {
     }
 
     @Test
-    @Tag("long")
     void aVoterWithDamagedSnapshotMetadataIsRefusedAndTheOthersContinue() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
@@ -75,7 +75,6 @@ final class DamagedReplicaTest {
     }
 
     @Test
-    @Tag("long")
     void aDamagedLearnerIsRefusedAndCopiedAgainOnceItsFilesAreRemoved() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
@@ -102,7 +101,6 @@ final class DamagedReplicaTest {
 
     /** It cannot send the snapshot to a lagging replica; another leader can. */
     @Test
-    @Tag("long")
     void aLeaderWithADamagedSnapshotStopsRatherThanSendIt() throws Exception {
         try (StoreCluster cluster = StoreCluster.steady(directory)) {
             TestClient client = new TestClient();
@@ -130,7 +128,6 @@ final class DamagedReplicaTest {
 
     /** Otherwise it would have exchanged its own snapshot for one that it cannot load. */
     @Test
-    @Tag("long")
     void aDamagedSnapshotFromTheLeaderDoesNotReplaceTheReceivers() throws Exception {
         try (StoreCluster cluster = StoreCluster.steady(directory)) {
             TestClient client = new TestClient();

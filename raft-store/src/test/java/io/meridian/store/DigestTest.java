@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A replica in any state returns its digest, or the reason why it cannot. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 final class DigestTest {
     @TempDir
     Path directory;
@@ -49,7 +50,6 @@ final class DigestTest {
     }
 
     @Test
-    @Tag("long")
     void aClosedReplicaStillHasADigest() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
             cluster.startAll();
@@ -64,7 +64,6 @@ final class DigestTest {
     }
 
     @Test
-    @Tag("long")
     void entriesAreAppliedAndSnapshotsSavedWhileDigestsAreComputed() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
             cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1 << 20)));

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 final class ElectionTest {
     private static final int HOUR_MILLIS = 3_600_000;
 
     /** A round trip takes more than two election timeouts, as between nodes that are starved of CPU. */
     @Test
-    @Tag("long")
     void votersThatAnswerSlowerThanTheElectionTimeoutElectALeaderAndCommit(@TempDir Path directory) throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             new TestClient().run(cluster, "SET k v");

@@ -9,11 +9,13 @@ import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One group filled a node's memory earlier and another fills it now; a restart must not need memory for both. */
+@Tag("long")
 final class EmptiedGroupTest {
     private static final long LIMIT = 8 << 20;
     private static final Membership EMPTIED = new Membership("us", List.of("a"), List.of());

@@ -9,6 +9,7 @@ import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.SingleNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -38,6 +39,7 @@ final class ClientTransportTest {
     }
 
     @Test
+    @Tag("long")
     void halfClosedClientGetsMoreRepliesThanItsSocketHolds() {
         String value = "v".repeat(500_000);
         try (RawClient client = resp.login();

@@ -19,6 +19,7 @@ class PipelineTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("long")
     void largeCommandsBehindLargeRepliesAreAccepted(int protocol) {
         int count = 30;
         try (RespFixture resp = RespFixture.open();

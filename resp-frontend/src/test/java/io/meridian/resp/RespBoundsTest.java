@@ -15,6 +15,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.AbstractList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -138,6 +139,7 @@ class RespBoundsTest {
     }
 
     @Test
+    @Tag("long")
     void everyCommandIsAnsweredAfterAHalfCloseWithMuchUnread() {
         String value = "v".repeat(500);
         String answer = "$500\r\n" + value + "\r\n";

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -183,6 +184,7 @@ class RespServerTest {
     }
 
     @Test
+    @Tag("long")
     void unreadRepliesPauseCommandsAndAreAllDeliveredLater() {
         String value = "v".repeat(100_000);
         try (RawClient slow = resp.login();

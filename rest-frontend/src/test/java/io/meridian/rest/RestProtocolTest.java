@@ -18,6 +18,7 @@ import java.net.BindException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -509,6 +510,7 @@ class RestProtocolTest {
     }
 
     @Test
+    @Tag("long")
     void unauthenticatedFloodsAreDisconnected() {
         for (String stream : List.of(
                 "GET /" + "a".repeat(10_000_000),

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -467,6 +468,7 @@ class RestServerTest {
     }
 
     @Test
+    @Tag("long")
     void withoutALeaderAWriteWaitsAndThenFails() {
         rest.node().replica().lead(false);
         Answer answer = http.ask("GET", "/set/a/b", "");

@@ -15,10 +15,12 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An unauthenticated HTTP/1.1 client cannot grow a buffer, however it splits its input. */
+@Tag("long")
 class UnauthenticatedClientTest {
     private static final int BUFFER_MAX = 64 * 1024;
     private static final int READ_BYTES = 32 * 1024;

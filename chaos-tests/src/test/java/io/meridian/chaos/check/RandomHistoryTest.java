@@ -125,6 +125,7 @@ class RandomHistoryTest {
     }
 
     @Test
+    @Tag("long")
     void smallHistoriesAgreeWithBruteForce() {
         int valid = 0;
         int bad = 0;

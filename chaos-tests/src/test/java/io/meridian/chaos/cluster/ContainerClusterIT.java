@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
 
+@Tag("long")
 class ContainerClusterIT {
     private static final String NODE = "us-east-1";
     private static final String IMAGE = "meridian-chaos-redis:test";
@@ -48,7 +49,6 @@ class ContainerClusterIT {
     }
 
     @Test
-    @Tag("long")
     void containerIsRemovedEvenIfItsLogCannotBeSaved() throws Exception {
         withImage(() -> {
             Path logs = folder.resolve("logs");

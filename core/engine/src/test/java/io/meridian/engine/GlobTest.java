@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +77,7 @@ class GlobTest {
 
     /** Each case would take over a minute at one step per text byte and 64 pattern elements. */
     @Test
+    @Tag("long")
     void aLongPatternIsNotSlowOnALongText() {
         int length = Glob.BYTES_MAX - 1;
         Bytes text = Bytes.of("a".repeat(length));

@@ -225,6 +225,7 @@ class ForwardTest {
 
     /** The limit undercounts numbers. Without this error, the read would be retried until its timeout. */
     @Test
+    @Tag("long")
     void readReplyWithinItsLimitMayExceedTheMessageSize() throws Exception {
         try (ForwardPair pair = new ForwardPair(0, 70 << 20)) {
             pair.replica.answer(new Reply.Array(Collections.nCopies(8 << 20, new Reply.Int(Long.MAX_VALUE))));

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * archive of eu/0 shows it. Database {@code in-1} has stayed in us/1.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 final class ContestedRestoreIT {
     private static final List<String> USES_OF_THE_DATABASE = List.of(
             "SET w 1", "GET k", "EXISTS deleted", "QUEUE.INFO", "TOPIC.ADD t record", "PUBLISH channel message");
@@ -101,7 +102,6 @@ final class ContestedRestoreIT {
     }
 
     @Test
-    @Tag("long")
     void aRegionServesItsOtherDatabasesAloneAndTheMovedOneOnceItsOwnerRuns() throws Exception {
         try (LocalCluster cluster = newCluster();
                 Operator operator = new Operator(cluster)) {
@@ -138,7 +138,6 @@ final class ContestedRestoreIT {
     }
 
     @Test
-    @Tag("long")
     void theOldGroupServesAgainIfTheOtherOneWasNotRestored() throws Exception {
         try (LocalCluster cluster = newCluster()) {
             restore(cluster, "us-1", "");
@@ -152,7 +151,6 @@ final class ContestedRestoreIT {
     }
 
     @Test
-    @Tag("long")
     void anOperatorContinuesWithoutTheOtherRegionWhoseLaterStartLosesNoWriteSilently() throws Exception {
         try (LocalCluster cluster = newCluster();
                 Operator operator = new Operator(cluster)) {
@@ -180,7 +178,6 @@ final class ContestedRestoreIT {
     }
 
     @Test
-    @Tag("long")
     void theOldGroupServesAgainIfTheNewClusterLacksTheOtherRegion() throws Exception {
         ClusterPlan onlyUs = new ClusterPlan(List.of("us"), 1, 2, 0, plan.settings());
         try (LocalCluster cluster = newCluster(onlyUs)) {

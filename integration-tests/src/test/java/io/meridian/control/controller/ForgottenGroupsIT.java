@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 // Each test starts its own cluster, with the number of nodes that it needs.
 @SuppressWarnings("NullAway.Init")
+@Tag("long")
 final class ForgottenGroupsIT {
     @TempDir
     private Path folder;
@@ -142,7 +143,6 @@ final class ForgottenGroupsIT {
     }
 
     @Test
-    @Tag("long")
     void aRevocationAfterAMoveIntoOneRegionIsUnsafeUntilTheOldCopyHasTheSwitch() throws Exception {
         startCluster(1);
         Tenant shop = inAp.create("shop", "ap", "eu");
@@ -159,21 +159,18 @@ final class ForgottenGroupsIT {
     }
 
     @Test
-    @Tag("long")
     void groupsThatOnlyTheLostRegionKnewAreAdopted() throws Exception {
         startCluster(1);
         assertThatGroupsAreAdopted();
     }
 
     @Test
-    @Tag("long")
     void groupsOfThreeVotersAreAdopted() throws Exception {
         startCluster(3);
         assertThatGroupsAreAdopted();
     }
 
     @Test
-    @Tag("long")
     void theVotersOfAnAdoptedGroupReopenTheReplicasThatAnEarlierVersionSetAside() throws Exception {
         startCluster(3);
         stopEu();
@@ -232,7 +229,6 @@ final class ForgottenGroupsIT {
     }
 
     @Test
-    @Tag("long")
     void aDatabaseThatContinuedAfterTheFailoverKeepsItsWritesAndGetsTheLostOnesByReplay() throws Exception {
         startCluster(1);
         Tenant blog = inAp.create("blog", "ap", "eu");
@@ -258,7 +254,6 @@ final class ForgottenGroupsIT {
     }
 
     @Test
-    @Tag("long")
     void aDatabaseThatWasCreatedInAFailedOverGroupReturnsUnlessItWasDeleted() throws Exception {
         startCluster(1);
         Tenant deleted = inAp.create("deleted", "ap", "eu");
@@ -312,7 +307,6 @@ final class ForgottenGroupsIT {
     }
 
     @Test
-    @Tag("long")
     void aNodeThatOnlyTheLostRegionKnewReturnsWithItsGroup() throws Exception {
         startCluster(1);
         Tenant shop = inAp.createDedicated("shop", "ap");

@@ -46,7 +46,7 @@ final class MoveIT {
     private Path folder;
 
     @Test
-    @Tag("scaled")
+    @Tag("long")
     void movedDatabaseKeepsAllStateThatClientsRelyOn() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         ClusterPlan.threeRegions(1).withRoundTripMillis(20).with(LONG_TIMEOUT), folder);

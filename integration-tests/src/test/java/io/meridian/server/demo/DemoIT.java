@@ -112,6 +112,7 @@ final class DemoIT {
 
     /** Runs the README's first command, with a folder name that needs quoting in both the shell and YAML. */
     @Test
+    @Tag("long")
     void printedCommandsWorkAndTheFolderKeepsTheData() throws Exception {
         Path kept = folder.resolve("it's # odd: {a}");
         // Two regions of one node each. The second region's ports are 10 above the first's.

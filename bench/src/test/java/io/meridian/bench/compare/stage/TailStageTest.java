@@ -17,10 +17,12 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the stage at its smallest size on a real redis-server. */
+@Tag("long")
 class TailStageTest {
     @Test
     void measuresLatencyAndMemoryAcrossASnapshot(@TempDir Path folder) throws Exception {

@@ -13,6 +13,7 @@ import io.meridian.bench.compare.plan.Row;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,6 +30,7 @@ class TypeRequestsTest {
     }
 
     @Test
+    @Tag("long")
     void redisAcceptsEveryDataTypeRequest() throws Exception {
         Plan plan = PlanTest.plan(List.of(Row.GET));
         for (Load load : Load.values()) {

@@ -167,6 +167,7 @@ final class AllOrNothingTest {
                 "SORT_RO numbers LIMIT 0 1",
                 "JSON.GET json $[?(@=~\"x{1,5000}\")]"
             })
+    @Tag("long")
     void aSizeLimitThatRedisLacksUndoesTheWritesBeforeIt(String line) {
         run("RPUSH numbers" + " 1".repeat(300_000));
         run("JSON.SET json $ [\"x\"]");
@@ -253,6 +254,7 @@ final class AllOrNothingTest {
                 "SETRANGE made%d 8388608 x",
                 "SETBIT made%d 67108864 1"
             })
+    @Tag("long")
     void writesThatOutgrowTheMemoryAreRefusedWhole(String line) {
         List<String> lines =
                 List.of(1, 2, 3, 4, 5).stream().map(line::formatted).toList();
@@ -281,6 +283,7 @@ final class AllOrNothingTest {
     }
 
     @Test
+    @Tag("long")
     void messagesThatDoNotFitRefuseTheirTransaction() {
         assertRefused(transferAround(Collections.nCopies(9, "PUBLISH channel " + "x".repeat(LARGE_BYTES))));
     }

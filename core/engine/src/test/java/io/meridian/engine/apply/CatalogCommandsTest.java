@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -218,6 +219,7 @@ class CatalogCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aFullTableAcceptsOnlyWhatFreesSpace() {
         RecordTable table = new RecordTable(new MemoryAccount());
         RecordTable.Step large = put("large", RecordTable.ANY, "x".repeat((int) RecordTable.BYTES_MAX - 300));

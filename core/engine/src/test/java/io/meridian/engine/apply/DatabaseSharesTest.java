@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each database has its own step limit, its own budget in an entry, and its own share of the retained replies. */
@@ -92,6 +93,7 @@ final class DatabaseSharesTest {
     }
 
     @Test
+    @Tag("long")
     void aFullEntryOfScriptsThatFinishIsNotRefused() {
         for (int i = 0; i < CommandBatch.COMMANDS_MAX; i++) {
             add(NOISY, "EVAL", COUNT, "0", "10000");

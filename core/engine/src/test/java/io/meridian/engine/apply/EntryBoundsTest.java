@@ -102,6 +102,7 @@ class EntryBoundsTest {
                 "redis.call('XGROUP','CREATE','z','g',0,'MKSTREAM')",
                 "redis.call('JSON.SET','z','$',cjson.encode(numbers))"
             })
+    @Tag("long")
     void noScriptGrowsAnOverdrawnDatabase(String makes) {
         String numbers = "EVAL local\tnumbers={}for\ti=1,2000\tdo\tnumbers[i]=i\tend;";
         for (int padding = 1; padding < 200_000; padding += 1 + padding / 8) {
@@ -228,6 +229,7 @@ class EntryBoundsTest {
 
     /** Each reply has only some of the entries. */
     @Test
+    @Tag("long")
     void manyGroupsCanReadALongStreamInOneEntry() {
         fillStream(120_000, 13);
 
@@ -285,6 +287,7 @@ class EntryBoundsTest {
      * Each returns a string that the next command replaces with a copy, so 2,000 bytes could otherwise pin several GiB.
      */
     @Test
+    @Tag("long")
     void theWriteRepliesOfAnEntryAreBounded() {
         apply(state, entries.entry(10, entries.batch("SETRANGE a " + ((60 << 20) - 1) + " x")));
         String[] lines = new String[40];
@@ -355,6 +358,7 @@ class EntryBoundsTest {
 
     /** Every replica would have to build this reply, and again on each replay. */
     @Test
+    @Tag("long")
     void aReadIsRejectedOnlyAboveTheItemLimit() {
         int most = 1 << 20;
         ListValue list = new ListValue();

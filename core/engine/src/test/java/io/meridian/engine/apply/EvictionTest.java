@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -278,6 +279,7 @@ class EvictionTest {
     @EnumSource(
             value = EvictionPolicy.class,
             names = {"ALLKEYS_LFU", "VOLATILE_LFU"})
+    @Tag("long")
     void lfuEvictsTheLeastFrequentlyUsedKeys(EvictionPolicy policy) {
         policy(policy);
         fill();

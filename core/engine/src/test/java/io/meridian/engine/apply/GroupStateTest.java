@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,7 @@ class GroupStateTest {
 
     /** Corruption that no checksum catches must be rejected as such, and never executed as something else. */
     @Test
+    @Tag("long")
     void corruptItemsGetAReplyOrAreRejected() {
         Random random = new Random(9);
         int refused = 0;
@@ -492,6 +494,7 @@ class GroupStateTest {
                 "SDIFFSTORE d s none",
                 "COPY s d"
             })
+    @Tag("long")
     void noCommandExceedsTheLeadersMemoryBudget(String line) {
         for (int i = 0; i < 5_000; i++) {
             apply(state, entries.entry(1, entries.batch("SADD s a" + i, "SADD t b" + i, "ZADD z 1 " + i)));

@@ -133,6 +133,7 @@ class LargeValueTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aValueChangedWhileBeingWrittenIsSavedUnchanged(Kind kind) throws IOException {
         GroupState state = stateWith(kind.of(20_000));
         Digest before = state.digest();
@@ -212,6 +213,7 @@ class LargeValueTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aCorruptOrTruncatedValueIsRejected(Kind kind) {
         // The second value is decoded while it is read.
         for (int members : new int[] {5_000, 90_000}) {

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +191,7 @@ class LongCommandsTest {
                 "SORT list ALPHA",
                 "BITOP NOT made string"
             })
+    @Tag("long")
     void aHeavyWriteAdmitsReadersMeanwhile(String line) {
         state.readers(letIn());
 
@@ -209,6 +211,7 @@ class LongCommandsTest {
         "LREM list 0 m5, LRANGE list 0 -1",
         "LINSERT list BEFORE m5 new, LRANGE list 0 -1"
     })
+    @Tag("long")
     void readersSeeTheOldValueDuringAHeavyChange(String line, String read) {
         Reply before = parsed(read).on(view());
         List<Reply> seen = new ArrayList<>();

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -226,6 +227,7 @@ final class OverdraftTest {
     }
 
     @Test
+    @Tag("long")
     void overwrittenDataDoesNotCountAsGrowth() {
         String script = "redis.call('DEL', 'active') for i = 1, 2000 do redis.call('SET', 'k', ARGV[1]) end return 1";
 

@@ -226,6 +226,7 @@ final class RollbackTest {
     }
 
     @Test
+    @Tag("long")
     void aSmallChangeCopiesNoLargeValue() {
         fill(50_000);
         List<Args> lines = Stream.of(

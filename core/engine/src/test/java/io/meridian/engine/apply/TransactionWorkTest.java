@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -109,6 +110,7 @@ final class TransactionWorkTest {
                 "LINSERT l BEFORE x y",
                 LREM
             })
+    @Tag("long")
     void aTransactionOfManyExpensiveWritesIsDiscardedWhole(String line) {
         fillSets();
         var _ = run(CREATED, args(RPUSH));

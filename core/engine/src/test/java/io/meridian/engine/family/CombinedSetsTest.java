@@ -104,6 +104,7 @@ class CombinedSetsTest {
 
     /** Every repetition contributes to the scores. */
     @Test
+    @Tag("long")
     void largeRepeatedSetIsRejectedWhenScoresAreAggregated() {
         fill("a", 0, 100_000);
         redis.run("SADD b 1").is(1);

@@ -11,6 +11,7 @@ import io.meridian.lua.runtime.LuaString;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ final class LibraryLimitsTest {
                 "while true do cjson.decode('[[[[[[[[]]]]]]]]') end",
                 "while true do ('x'):upper() end"
             })
+    @Tag("long")
     void budgetStopsTheScript(String script) {
         Assertions.assertTimeoutPreemptively(
                 TIMEOUT, () -> assertThatThrownBy(() -> run(script)).isInstanceOf(LimitException.class));

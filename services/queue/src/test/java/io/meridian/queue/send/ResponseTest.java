@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -128,6 +129,7 @@ final class ResponseTest {
     }
 
     @Test
+    @Tag("long")
     void anAbortedStreamIsNeitherDeliveredNorRepeated() throws Exception {
         CountDownLatch hasStatus = new CountDownLatch(1);
         ScriptedReceiver receiver = fixture.receiver(peer -> {

@@ -99,6 +99,7 @@ final class BitmapCommandsTest {
 
     /** A long string is modified in place; copying 50 MB for each command would take minutes. */
     @Test
+    @Tag("long")
     void settingABitInALongStringIsCheap() {
         redis.run("SETBIT b 400000000 1");
         for (int i = 0; i < 100_000; i++) {

@@ -22,9 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any payload with a valid checksum yields a value or an error reply, never an exception or excessive allocation. */
+@Tag("long")
 class DamagedPayloadTest {
     private static final int ROUNDS = Integer.getInteger("damage.rounds", 400);
     private static final long ALLOCATED_MAX = 1 << 20;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database's backup restores the largest values that clients can store. */
+@Tag("long")
 class LargeValueBackupTest {
     private static final int MIB = 1 << 20;
     private static final int COMMAND_BYTES_MAX = RdbExport.BACKUP_COMMAND_BYTES_MAX;
@@ -123,7 +124,6 @@ class LargeValueBackupTest {
     }
 
     @Test
-    @Tag("long")
     void aHashOrStreamEntryMayExceedTheCommandLimit() throws IOException {
         Bytes half = filled(1 + REPEATS * LZF_REPEAT_BYTES, 'h');
         run("RESTORE", "hash", 0, compressedHashOf(half));
@@ -179,7 +179,6 @@ class LargeValueBackupTest {
     }
 
     @Test
-    @Tag("long")
     void theTextOfADocumentMayExceed2GiB() throws IOException {
         restoresADocumentWithStrings(345);
     }

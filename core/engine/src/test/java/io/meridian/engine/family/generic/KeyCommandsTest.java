@@ -12,6 +12,7 @@ import io.meridian.engine.testing.differential.Payloads;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyCommandsTest {
@@ -185,6 +186,7 @@ class KeyCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void scanMakesProgressPastLongKeys() {
         Set<Reply> found = new HashSet<>();
         for (int i = 0; i < 40; i++) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -169,6 +170,7 @@ class FieldExpiryCommandsTest {
     /** Compares all reads with a plain map while time passes and expired fields are occasionally removed in batches. */
     @ParameterizedTest
     @ValueSource(ints = {6, 60, 700})
+    @Tag("long")
     void readsShowOnlyUnexpiredFields(int names) {
         Random random = new Random(names);
         Map<String, Long> model = new LinkedHashMap<>();

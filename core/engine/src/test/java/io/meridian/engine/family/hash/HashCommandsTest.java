@@ -186,6 +186,7 @@ class HashCommandsTest {
         s 1 | WRONGTYPE Operation against a key holding the wrong kind of value
         h -524289 | ERR value is out of range
         """)
+    @Tag("long")
     void hrandfieldRejectsBadCounts(String rest, String error) {
         redis.run("HSET h a 1");
         redis.run("SET s x");

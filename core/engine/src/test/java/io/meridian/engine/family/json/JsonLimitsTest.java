@@ -199,6 +199,7 @@ class JsonLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void laterElementsCostMoreSteps() {
         document(array(10, array(5_000, "null")));
 

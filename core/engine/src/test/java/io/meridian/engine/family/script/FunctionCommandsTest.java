@@ -19,6 +19,7 @@ import io.meridian.engine.testing.differential.RespConnection;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Function library behaviour that RespDifferentialTest cannot compare command by command. */
@@ -109,6 +110,7 @@ class FunctionCommandsTest {
 
     /** Otherwise the next script would see it, and only on this replica. */
     @Test
+    @Tag("long")
     void endlessLibraryLeavesNothingBehind() {
         assertThat(run("FUNCTION", "LOAD", "#!lua name=x\nwhile true do end"))
                 .asString()

@@ -70,6 +70,7 @@ class ScriptCostTest {
                 "local y, t = type, {} for i = 1, 2.7e5 do t[i] = {y(1), y(1), y(1), y(1), y(1), y(1), y(1), y(1)} end"
                         + " return 1",
             })
+    @Tag("long")
     void scriptIsChargedForTheMemoryThatItHolds(String script) {
         Reply reply = new RedisCli().reply(List.of(Bytes.of("EVAL"), Bytes.of(script), Bytes.of("0")));
 

@@ -44,6 +44,7 @@ class ScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ok", "err"})
+    @Tag("long")
     void nestedStatusRepliesCountTowardsTheSize(String kind) {
         String many =
                 "local t, line = {}, {" + kind + "=('x'):rep(4000)} for i = 1, KEYS[1] do t[i] = line end return t";

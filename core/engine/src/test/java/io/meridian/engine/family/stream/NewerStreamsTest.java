@@ -3,6 +3,7 @@ package io.meridian.engine.family.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -229,6 +230,7 @@ final class NewerStreamsTest {
 
     /** A command skips a limited number of deleted entries and removes them, so that the next one gets further. */
     @Test
+    @Tag("long")
     void manyDeletedEntriesDoNotBlockClaims() {
         int most = 1 << 16;
         for (int i = 1; i <= most + 10; i++) {

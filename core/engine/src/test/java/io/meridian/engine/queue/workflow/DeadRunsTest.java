@@ -16,6 +16,7 @@ import io.meridian.engine.queue.workflow.model.Failure;
 import io.meridian.engine.queue.workflow.model.FailureCallback;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeadRunsTest {
@@ -95,6 +96,7 @@ class DeadRunsTest {
     }
 
     @Test
+    @Tag("long")
     void logLimitRemovesFinishedRunsButNeitherDeadOnesNorASharedHistory() {
         failInSecondStep("dead", options("payload"));
         failInSecondStep("resumed", options("payload"));

@@ -14,6 +14,7 @@ import java.lang.management.ThreadMXBean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -143,6 +144,7 @@ class JsonPathTest {
     }
 
     @Test
+    @Tag("long")
     void pathologicalPathsAreRejected() {
         String deep = "[".repeat(100) + "1" + "]".repeat(100);
         String wide = IntStream.range(0, 3_000).mapToObj(Integer::toString).collect(Collectors.joining(",", "[", "]"));
