@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Draws a plan from a seed. Consecutive even seeds go through all pairs, and begin both actions close together. Most
- * odd seeds let a failover or a restore interrupt an operation, where most data losses have been.
+ * odd seeds let a failover or a restore interrupt an operation, or operate a region that is cut off and failed over.
+ * Most data losses have been there.
  */
 public final class RandomPlans {
     private static final List<List<Integer>> SMALL = List.of(List.of(1, 1), List.of(1, 1, 1), List.of(1, 1, 1));
@@ -51,8 +52,21 @@ public final class RandomPlans {
             Action.RELOCATE,
             Action.CREATE,
             Action.DAMAGED_SLEEP_FILE,
+            Action.RESTORE_DATABASE);
+
+    /** What a region that is cut off may accept, although its failover loses it. */
+    private static final List<Action> DIVERGING = List.of(
+            Action.REVOKE_USER,
+            Action.REVOKE_USER,
+            Action.CREATE,
+            Action.CREATE,
+            Action.RELOCATE,
             Action.RESTORE_DATABASE,
-            Action.REVOKE_USER);
+            Action.RESTORE_DATABASE,
+            Action.ROTATE,
+            Action.DELETE,
+            Action.MOVE,
+            Action.CHANGE_MEMBERS);
 
     /** What leaves the survivors of a failover behind. */
     private static final List<Action> LAGS = List.of(
@@ -92,7 +106,8 @@ public final class RandomPlans {
     }
 
     public static Plan of(long seed) {
-        return new RandomPlans(seed).draw();
+        RandomPlans plans = new RandomPlans(seed);
+        return Math.floorMod(seed, 8) == 5 ? plans.drawSplitBrain() : plans.draw();
     }
 
     /** The pair that a seed's plan begins with; empty for an odd seed. */
@@ -140,6 +155,24 @@ public final class RandomPlans {
                     };
             steps.add(step(trigger, delayMillis, action));
         }
+        return planOf(all);
+    }
+
+    /** A failover, operations in the region that it loses, and one more once the survivors have taken over. */
+    private Plan drawSplitBrain() {
+        List<Action> all = Stream.generate(() -> oneOf(DIVERGING)).limit(3).toList();
+        database = all.stream().anyMatch(ON_MANAGED::contains) ? 1 : random.nextInt(2);
+        prepareFor(all);
+        Target lost = oneOf(List.of(Target.DATABASE_LEADER, Target.METADATA_LEADER));
+        steps.add(step(Trigger.IDLE, upTo(1_000), Action.FAILOVER).at(lost).lasting(random.nextInt(2_000, 30_000)));
+        for (Action action : all.subList(0, 2)) {
+            steps.add(step(Trigger.AT_ONCE, 1 + upTo(1_000), action).at(Target.LOST_REGION));
+        }
+        steps.add(step(Trigger.EPOCH_BEGUN, upTo(5_000), all.getLast()));
+        return planOf(all);
+    }
+
+    private Plan planOf(List<Action> all) {
         return new Plan(seed, shapeFor(all), random.nextInt(10_000), clientsFor(all), random.nextBoolean(), steps);
     }
 
@@ -246,7 +279,7 @@ public final class RandomPlans {
     }
 
     private boolean isRecovery() {
-        return seed % 2 != 0 && Math.floorMod(seed, 8) != 7;
+        return seed % 2 != 0 && Math.floorMod(seed, 16) != 7;
     }
 
     private Shape shapeFor(List<Action> actions) {

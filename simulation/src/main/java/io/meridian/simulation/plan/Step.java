@@ -27,4 +27,12 @@ public record Step(
             throw new IllegalArgumentException("a step's times must be from 0 to " + MILLIS_MAX + " ms");
         }
     }
+
+    Step at(Target other) {
+        return new Step(trigger, delayMillis, action, other, database, choice, millis);
+    }
+
+    Step lasting(int otherMillis) {
+        return new Step(trigger, delayMillis, action, target, database, choice, otherMillis);
+    }
 }

@@ -50,7 +50,8 @@ final class FailoverStep {
         return lostNode;
     }
 
-    Effect perform(Attempt attempt) {
+    /** @param keepsRunning whether the region must only be cut off, because other steps operate it */
+    Effect perform(Attempt attempt, boolean keepsRunning) {
         String lost = attempt.target().region();
         Optional<String> home = attempt.anyOf(cluster.regions().stream().filter(region -> !region.equals(lost)));
         // "Make sure that only one person fails over."
@@ -60,7 +61,7 @@ final class FailoverStep {
         lostNode = Optional.of(attempt.target());
 
         CompletableFuture<String> returned = new CompletableFuture<>();
-        Runnable comeBack = lose(lost, attempt.random().nextInt(3));
+        Runnable comeBack = lose(lost, attempt.random().nextInt(keepsRunning ? 1 : 3));
         var _ = returned.thenAccept(when -> {
             cluster.timeline().add("region " + lost + " returns " + when);
             comeBack.run();

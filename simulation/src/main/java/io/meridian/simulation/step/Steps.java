@@ -215,7 +215,8 @@ public final class Steps {
             case CHANGE_MEMBERS -> topology.changeMembers(attempt);
             case SWITCHOVER -> topology.switchOver(attempt);
             case RELOCATE -> managed.relocate(attempt);
-            case FAILOVER -> failover.perform(attempt);
+            case FAILOVER ->
+                failover.perform(attempt, plan.steps().stream().anyMatch(step -> step.target() == Target.LOST_REGION));
             case REPLAY ->
                 replays.replay().stream()
                                 .anyMatch(reply -> !reply.rows().isEmpty()
