@@ -3,8 +3,11 @@ package io.meridian.kafka.produce;
 
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.model.Producer;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -17,9 +20,21 @@ import java.util.concurrent.Executor;
  * failed one returns, or until it is clear that it will not return on this connection. Thread-safe.
  */
 final class ProduceOrder {
+    /** An idempotent producer has at most as many batches in flight as a partition remembers. */
+    private static final int FOLLOWERS_MAX = Producer.RECENT_MAX - 1;
+
+    /** A producer that starts a new epoch leaves its entry behind, so the oldest are evicted. */
+    private static final int FAILED_FIRSTS_MAX = 10_000;
+
     private final Executor afterRetryDelay;
     private final Map<ProducerPartition, CompletableFuture<?>> firstBatches = new ConcurrentHashMap<>();
     private final Map<ProducerPartition, AdmittedBatch> failed = new ConcurrentHashMap<>();
+
+    /**
+     * How many more batches may be in flight behind a first one that has failed. No timeout can replace this count: on
+     * a slow link they arrive at any time. Guarded by this.
+     */
+    private final SequencedMap<ProducerPartition, Integer> failedFirsts = new LinkedHashMap<>();
 
     /** The batches of one producer for one partition on one connection. */
     record ProducerPartition(String connection, String topic, int partition, long producerId, short producerEpoch) {}
@@ -57,7 +72,20 @@ final class ProduceOrder {
             }
             failed.remove(producerPartition, earlier);
         }
-        return Optional.of(new AdmittedBatch(producerPartition, rank));
+        AdmittedBatch admitted = new AdmittedBatch(producerPartition, rank);
+        return countAsFollower(admitted) ? Optional.empty() : Optional.of(admitted);
+    }
+
+    /** Returns whether the batch may have been sent before its producer learned that the first one had failed. */
+    private synchronized boolean countAsFollower(AdmittedBatch batch) {
+        Integer followers = failedFirsts.remove(batch.producerPartition);
+        if (followers == null || batch.isFirst()) {
+            return false;
+        }
+        if (followers > 1) {
+            failedFirsts.put(batch.producerPartition, followers - 1);
+        }
+        return true;
     }
 
     /** @param reported completes once a failure of the batch, if there is one, has been reported to this class */
@@ -70,15 +98,20 @@ final class ProduceOrder {
 
     /** Notes a failure that is not the batch's fault, and that its producer will retry. */
     void failedTemporarily(AdmittedBatch admitted) {
-        if (failed.putIfAbsent(admitted.producerPartition, admitted) == null) {
+        if (admitted.isFirst()) {
+            refused(admitted);
+        } else if (failed.putIfAbsent(admitted.producerPartition, admitted) == null) {
             afterRetryDelay.execute(() -> expire(admitted));
         }
     }
 
     /** Notes any other failure. An idempotent producer then resends the sequence, or starts a new epoch. */
-    void refused(AdmittedBatch admitted) {
+    synchronized void refused(AdmittedBatch admitted) {
         if (admitted.isFirst()) {
-            failedTemporarily(admitted);
+            failedFirsts.put(admitted.producerPartition, FOLLOWERS_MAX);
+            if (failedFirsts.size() > FAILED_FIRSTS_MAX) {
+                var _ = failedFirsts.pollFirstEntry();
+            }
         }
     }
 

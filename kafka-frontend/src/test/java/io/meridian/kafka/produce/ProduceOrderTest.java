@@ -70,6 +70,29 @@ class ProduceOrderTest {
     }
 
     @Test
+    void theBatchesInFlightBehindAFailedFirstOneAreRefusedHoweverLateTheyArrive() {
+        order.refused(order.admit("a", idempotent(0, 0)).orElseThrow());
+        order.failedTemporarily(order.admit("b", idempotent(0, 0)).orElseThrow());
+        expiries.forEach(Runnable::run);
+
+        for (String connection : List.of("a", "b")) {
+            for (int sequence = 1; sequence < 5; sequence++) {
+                assertThat(order.admit(connection, idempotent(0, sequence))).isEmpty();
+            }
+            // The producer knew of the failure when it sent this.
+            assertThat(order.admit(connection, idempotent(0, 1))).isPresent();
+        }
+    }
+
+    @Test
+    void aResentFirstBatchEndsItsHold() {
+        order.refused(order.admit("a", idempotent(0, 0)).orElseThrow());
+
+        assertThat(order.admit("a", idempotent(0, 0))).isPresent();
+        assertThat(order.admit("a", idempotent(0, 1))).isPresent();
+    }
+
+    @Test
     void laterBatchesOfAKnownProducerAreInFlightTogether() {
         order.submitted(order.admit("a", idempotent(0, 1)).orElseThrow(), new CompletableFuture<>());
         assertThat(order.admit("a", idempotent(0, 2))).isPresent();
