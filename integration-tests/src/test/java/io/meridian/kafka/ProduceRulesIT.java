@@ -4,13 +4,20 @@ package io.meridian.kafka;
 import static io.meridian.kafka.RawPartition.batchAt;
 import static io.meridian.kafka.RawPartition.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -71,6 +78,46 @@ class ProduceRulesIT {
             assertRefused(partition.produced(second), Errors.NOT_ENOUGH_REPLICAS);
             assertThat(partition.produce(idempotent(0, 0, 1)).baseOffset()).isZero();
             assertThat(partition.produce(idempotent(0, 1, 1)).baseOffset()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aSecondBatchOnAnotherConnectionDoesNotOvertakeACorruptFirstOne() {
+        try (RawKafka raw = kafka.clients().raw();
+                RawKafka other = kafka.clients().raw()) {
+            RawPartition partition = RawPartition.create(raw, Map.of());
+            RawPartition reconnected = new RawPartition(other, partition.topic(), partition.index());
+            MemoryRecords corrupt = idempotent(0, 0, 1);
+            corrupt.buffer().put(30, (byte) 9);
+
+            assertRefused(partition.produce(corrupt), Errors.CORRUPT_MESSAGE);
+            assertRefused(reconnected.produce(idempotent(0, 1, 1)), Errors.NOT_ENOUGH_REPLICAS);
+            assertThat(reconnected.produce(idempotent(0, 0, 1)).baseOffset()).isZero();
+            assertThat(partition.produce(idempotent(0, 1, 1)).baseOffset()).isEqualTo(1);
+        }
+    }
+
+    /** The client renumbers its batches for a new epoch, and sends a queued one before it resends those in flight. */
+    @Test
+    void theJavaProducerKeepsItsOrderAfterItsFirstRecordIsRefused() throws Exception {
+        try (RawKafka raw = kafka.clients().raw();
+                KafkaProducer<String, String> producer = kafka.clients()
+                        .with("batch.size", 1)
+                        .with("linger.ms", 0)
+                        .with("delivery.timeout.ms", 30_000)
+                        .producer()) {
+            String topic = RawPartition.create(raw, Map.of()).topic();
+            long tooLate = System.currentTimeMillis() + Duration.ofDays(10).toMillis();
+
+            List<Future<RecordMetadata>> sent = IntStream.range(0, 12)
+                    .mapToObj(i ->
+                            producer.send(new ProducerRecord<>(topic, 0, i == 0 ? tooLate : 1, "key", "v".repeat(100))))
+                    .toList();
+
+            assertThatThrownBy(sent.getFirst()::get).hasCauseInstanceOf(InvalidTimestampException.class);
+            for (int i = 1; i < sent.size(); i++) {
+                assertThat(sent.get(i).get().offset()).isEqualTo(i - 1);
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 package io.meridian.kafka.produce;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.model.Topic;
@@ -12,11 +13,13 @@ import io.meridian.kafka.api.KafkaCall;
 import io.meridian.kafka.api.KafkaErrors;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.produce.FirstBatches.Position;
 import io.meridian.kafka.record.BatchChecker;
 import io.meridian.kafka.record.Batches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -53,11 +56,15 @@ public final class ProduceApi {
             new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch for this partition has failed; resend it first");
 
     private final ProduceOrder order = new ProduceOrder(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    private final FirstBatches firstBatches = new FirstBatches();
     private final DatabasePermits permits = new DatabasePermits(DECOMPRESSIONS_MAX);
 
     /** A batch that has passed the checks, and the place of its outcome in the response. */
     private record Accepted(
-            Append.Batch batch, ProduceOrder.AdmittedBatch admitted, PartitionProduceResponse response) {}
+            Append.Batch batch,
+            ProduceOrder.AdmittedBatch admitted,
+            Position position,
+            PartitionProduceResponse response) {}
 
     private ProduceApi() {}
 
@@ -122,16 +129,30 @@ public final class ProduceApi {
                         throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception(
                                 "a transactional batch needs a transactional id");
                     }
-                    order.admit(call.context().connectionId(), batch)
+                    Position position = Position.of(database, topic.name(), partition.index(), BatchHeader.of(bytes));
+                    Optional.of(position)
+                            .filter(firstBatches::admit)
+                            .flatMap(_ -> order.admit(call.context().connectionId(), batch))
                             .ifPresentOrElse(
-                                    admitted -> accepted.add(new Accepted(batch, admitted, outcome)),
+                                    admitted -> accepted.add(new Accepted(batch, admitted, position, outcome)),
                                     () -> fail(outcome, EARLIER_BATCH_FAILED));
                 } catch (ApiException invalid) {
                     fail(outcome, KafkaErrors.of(invalid));
+                    headerOf(bytes)
+                            .map(header -> Position.of(database, topic.name(), partition.index(), header))
+                            .ifPresent(firstBatches::failed);
                 }
             }
         }
         return accepted;
+    }
+
+    private static Optional<BatchHeader> headerOf(Bytes invalidBatch) {
+        try {
+            return Optional.of(BatchHeader.of(invalidBatch));
+        } catch (CorruptBytesException _) {
+            return Optional.empty();
+        }
     }
 
     private static Errors refusalOf(ProduceRequestData request, TopicRights rights, String topic) {
@@ -162,7 +183,7 @@ public final class ProduceApi {
             }
             return null;
         });
-        accepted.forEach(each -> order.submitted(each.admitted, reported));
+        accepted.forEach(each -> firstBatches.submitted(each.position, reported));
         return reported;
     }
 
@@ -176,9 +197,10 @@ public final class ProduceApi {
                     .setLogStartOffset(result.startOffset());
             result.refusal().ifPresent(refusal -> {
                 fail(each.response, KafkaErrors.of(refusal));
-                // A partition that reports a wrong sequence knows the producer, and keeps its order by itself.
-                if (refusal.error() != TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-                    order.refused(each.admitted);
+                // A partition that reports a wrong sequence or epoch knows the producer, and keeps its order.
+                if (refusal.error() != TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER
+                        && refusal.error() != TopicError.INVALID_PRODUCER_EPOCH) {
+                    firstBatches.failed(each.position);
                 }
             });
         }
@@ -190,9 +212,8 @@ public final class ProduceApi {
             fail(each.response, error);
             if (isRetriable) {
                 order.failedTemporarily(each.admitted);
-            } else {
-                order.refused(each.admitted);
             }
+            firstBatches.failed(each.position);
         }
     }
 

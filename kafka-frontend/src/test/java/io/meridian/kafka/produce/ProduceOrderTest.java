@@ -8,8 +8,6 @@ import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.topic.Append;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ProduceOrderTest {
@@ -19,14 +17,6 @@ class ProduceOrderTest {
     private static Append.Batch plain(int partition, long timestamp) {
         Bytes bytes = new BatchBuilder(timestamp).add(null, null, List.of()).build();
         return new Append.Batch("t", partition, bytes, true, timestamp);
-    }
-
-    private static Append.Batch idempotent(int epoch, int sequence) {
-        Bytes bytes = new BatchBuilder(1)
-                .from(7, epoch, sequence)
-                .add(null, null, List.of())
-                .build();
-        return new Append.Batch("t", 0, bytes, true, 1);
     }
 
     @Test
@@ -49,52 +39,5 @@ class ProduceOrderTest {
         assertThat(order.admit("a", plain(0, 11))).isEmpty();
         expiries.getLast().run();
         assertThat(order.admit("a", plain(0, 11))).isPresent();
-    }
-
-    @Test
-    void aBatchWaitsForItsProducersFirstOneAndFailsWithIt() {
-        ProduceOrder.AdmittedBatch first = order.admit("a", idempotent(0, 0)).orElseThrow();
-        CompletableFuture<Void> reported = new CompletableFuture<>();
-        order.submitted(first, reported);
-        CompletableFuture<Optional<ProduceOrder.AdmittedBatch>> second = new CompletableFuture<>();
-        Thread waiting = Thread.startVirtualThread(() -> second.complete(order.admit("a", idempotent(0, 1))));
-        while (waiting.getState() != Thread.State.WAITING && !second.isDone()) {
-            Thread.onSpinWait();
-        }
-
-        order.refused(first);
-        reported.complete(null);
-
-        assertThat(second.join()).isEmpty();
-        assertThat(order.admit("a", idempotent(1, 0))).isPresent();
-    }
-
-    @Test
-    void theBatchesInFlightBehindAFailedFirstOneAreRefusedHoweverLateTheyArrive() {
-        order.refused(order.admit("a", idempotent(0, 0)).orElseThrow());
-        order.failedTemporarily(order.admit("b", idempotent(0, 0)).orElseThrow());
-        expiries.forEach(Runnable::run);
-
-        for (String connection : List.of("a", "b")) {
-            for (int sequence = 1; sequence < 5; sequence++) {
-                assertThat(order.admit(connection, idempotent(0, sequence))).isEmpty();
-            }
-            // The producer knew of the failure when it sent this.
-            assertThat(order.admit(connection, idempotent(0, 1))).isPresent();
-        }
-    }
-
-    @Test
-    void aResentFirstBatchEndsItsHold() {
-        order.refused(order.admit("a", idempotent(0, 0)).orElseThrow());
-
-        assertThat(order.admit("a", idempotent(0, 0))).isPresent();
-        assertThat(order.admit("a", idempotent(0, 1))).isPresent();
-    }
-
-    @Test
-    void laterBatchesOfAKnownProducerAreInFlightTogether() {
-        order.submitted(order.admit("a", idempotent(0, 1)).orElseThrow(), new CompletableFuture<>());
-        assertThat(order.admit("a", idempotent(0, 2))).isPresent();
     }
 }

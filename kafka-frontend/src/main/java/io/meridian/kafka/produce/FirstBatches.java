@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.produce;
+
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.model.Producer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Keeps an idempotent producer's batches from overtaking its first one for a partition. Thread-safe.
+ *
+ * <p>A partition checks the sequences of a producer that it knows, but takes an unknown one at any sequence. A batch
+ * therefore waits while the first is in flight. If that fails, later ones are refused until a sequence 0 arrives, in
+ * the same epoch or a new one. That may never happen at this node, so only as many are refused in each epoch as can be
+ * in flight. A timeout would not do: on a slow link they arrive at any time.
+ */
+final class FirstBatches {
+    /** A producer has at most as many batches in flight as a partition remembers. */
+    private static final int FOLLOWERS_MAX = Producer.RECENT_MAX - 1;
+
+    /** A producer that gives up leaves its hold behind, so the oldest are evicted. */
+    private static final int HOLDS_MAX = 10_000;
+
+    private final Map<Key, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
+
+    /** Guarded by this. */
+    private final SequencedMap<Key, Hold> holds = new LinkedHashMap<>();
+
+    record Key(int database, String topic, int partition, long producerId) {}
+
+    /** A batch's place among those of its producer. */
+    record Position(Key key, int epoch, int sequence) {
+        static Position of(int database, String topic, int partition, BatchHeader header) {
+            return new Position(
+                    new Key(database, topic, partition, header.producerId()),
+                    header.producerEpoch(),
+                    header.baseSequence());
+        }
+
+        boolean isFirst() {
+            return key.producerId != BatchHeader.NO_PRODUCER && sequence == 0;
+        }
+    }
+
+    private record Hold(int epoch, int refusals) {}
+
+    /** Returns false if the batch must be refused. It may wait for the outcome of the first one. */
+    boolean admit(Position batch) {
+        CompletableFuture<?> first = inFlight.get(batch.key);
+        if (first != null) {
+            var _ = first.join();
+        }
+        return passHold(batch);
+    }
+
+    private synchronized boolean passHold(Position batch) {
+        Hold hold = holds.get(batch.key);
+        if (hold == null) {
+            return true;
+        }
+        if (batch.isFirst()) {
+            holds.remove(batch.key);
+            return true;
+        }
+        int refusals = batch.epoch > hold.epoch ? 0 : hold.refusals;
+        if (refusals == FOLLOWERS_MAX) {
+            return true;
+        }
+        holds.put(batch.key, new Hold(Math.max(batch.epoch, hold.epoch), refusals + 1));
+        return false;
+    }
+
+    /** @param reported completes once a failure of the batch, if there is one, has been passed to {@link #failed} */
+    void submitted(Position batch, CompletableFuture<?> reported) {
+        if (batch.isFirst()) {
+            inFlight.put(batch.key, reported);
+            var _ = reported.whenComplete((_, _) -> inFlight.remove(batch.key, reported));
+        }
+    }
+
+    synchronized void failed(Position batch) {
+        if (batch.isFirst()) {
+            holds.putLast(batch.key, new Hold(batch.epoch, 0));
+            if (holds.size() > HOLDS_MAX) {
+                var _ = holds.pollFirstEntry();
+            }
+        }
+    }
+}
