@@ -2,13 +2,11 @@
 package io.meridian.kafka;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka Streams on one node. {@link TransactionsClusterIT} adds restarts and faults. */
-@Tag("long")
 class KafkaStreamsIT {
     @RegisterExtension
     final KafkaFixture kafka = new KafkaFixture();

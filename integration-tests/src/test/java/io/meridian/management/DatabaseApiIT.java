@@ -348,7 +348,6 @@ final class DatabaseApiIT {
     }
 
     @Test
-    @Tag("long")
     void upstashsMcpServerWorksUnchanged() {
         String readOnly = alice.post("/v2/api-key", "{'name':'mcp','read_only':true}")
                 .ok()

@@ -16,12 +16,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The admin port and the REST port both report whether a node is live, ready and caught up. */
-@Tag("long")
 final class HealthIT {
     private static final Pattern PORTS = Pattern.compile("REST [^0-9]*([0-9.]+:[0-9]+), admin [^0-9]*([0-9.]+:[0-9]+)");
 

@@ -29,7 +29,6 @@ final class ForeignClientsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    @Tag("long")
     void nodeRedisWorks(int protocol) {
         Program.requireNode().runChecks("js/node-redis.mjs", 11, resp("us-1", protocol));
     }

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("scaled")
-@Tag("long")
 class RunningPodsIT {
     private static final String IS_LEADER = "meridian_server_is_leader{group=\"local/0\"} 1";
     private static final String ADDED_POD = "meridian-3";
@@ -178,6 +177,7 @@ class RunningPodsIT {
 
     @Test
     @Order(3)
+    @Tag("long")
     void podWithALostVolumeRejoinsAsAVoterAutomatically() throws Exception {
         String pod = "meridian-2";
         assertThat(node("meridian-0").command(Kubelet.TOKEN, "/set/city/Porto")).contains("OK");
@@ -191,6 +191,7 @@ class RunningPodsIT {
 
     @Test
     @Order(4)
+    @Tag("long")
     void addedPodJoinsAsALearner() throws Exception {
         assertThat(node("meridian-0").command(Kubelet.TOKEN, "/set/city/Faro")).contains("OK");
 
@@ -214,6 +215,7 @@ class RunningPodsIT {
 
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("long")
     void prometheusHasDataForEveryPanelAndAlertAndDetectsLostPods() throws Exception {
         List<String> targets = new ArrayList<>();
         for (String pod : manifests.podNames()) {
