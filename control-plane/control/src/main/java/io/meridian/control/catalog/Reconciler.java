@@ -59,6 +59,13 @@ public final class Reconciler implements AutoCloseable {
     /** Checking more changes than this one by one takes more round trips than comparing the groups. */
     private static final int SINGLE_CHECKS_MAX = 32;
 
+    /**
+     * A node that has missed a failover of the metadata group may drop or update a group's copy at any later time. So
+     * the comparison is repeated: often until just after all regions have returned, and rarely from then on.
+     */
+    private static final long REPEAT_OFTEN_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    private static final long REPEAT_RARELY_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final int FINDINGS_MAX = 10;
 
     private final NodeClock clock;
@@ -78,6 +85,9 @@ public final class Reconciler implements AutoCloseable {
     private final Map<String, Comparison> compared = new ConcurrentHashMap<>();
     private volatile boolean isLeading;
     private volatile boolean isMarkerDue;
+    // Used only by tick: when the comparison was last repeated, and when the marker was last seen to be outdated.
+    private long repeatedNanos;
+    private long unmarkedNanos;
     private volatile Predicate<Topology> haveAllReturned = _ -> true;
 
     /**
@@ -92,6 +102,8 @@ public final class Reconciler implements AutoCloseable {
 
     public Reconciler(Store replicas, GroupCalls groups, RecordStore store, ManagedDatabases databases) {
         this.clock = replicas.clock();
+        this.repeatedNanos = clock.nanos();
+        this.unmarkedNanos = repeatedNanos;
         this.tasks = new LeaderTasks(clock);
         this.replicas = replicas;
         this.groups = groups;
@@ -130,6 +142,9 @@ public final class Reconciler implements AutoCloseable {
         String metadata = groups.metadataGroup();
         Replica own = replicas.replica(metadata).orElse(null);
         isLeading = own != null && own.isLeader() && groups.hasLevel(metadata);
+        if (groups.topology().metadataEpoch() != 0) {
+            repeatIfDue();
+        }
         if (own == null || !isLeading) {
             pending.clear();
             changed.clear();
@@ -140,6 +155,21 @@ public final class Reconciler implements AutoCloseable {
                 || pending.values().stream().anyMatch(check -> check.attempts().isDue())) {
             tasks.runWhileLeader("catalog", own, this::run);
         }
+    }
+
+    private void repeatIfDue() {
+        if (!isMarked(store.timeline())) {
+            unmarkedNanos = clock.nanos();
+        }
+        boolean isSettled = repeatedNanos - unmarkedNanos > REPEAT_OFTEN_NANOS;
+        if (isDue(repeatedNanos + (isSettled ? REPEAT_RARELY_NANOS : REPEAT_OFTEN_NANOS))) {
+            repeatedNanos = clock.nanos();
+            compared.clear();
+        }
+    }
+
+    private boolean isMarked(Timeline timeline) {
+        return store.get(RECONCILED).map(StoredRecord::value).equals(Optional.of(timeline.encoded()));
     }
 
     private List<String> uncompared() {
@@ -306,7 +336,7 @@ public final class Reconciler implements AutoCloseable {
         Timeline timeline = store.timeline();
         ByteString marker = timeline.encoded();
         boolean isNeeded = timeline.epoch() != 0 || store.get(RECONCILED).isPresent() || records.size() > 0;
-        if (isNeeded && !store.get(RECONCILED).map(StoredRecord::value).equals(Optional.of(marker))) {
+        if (isNeeded && !isMarked(timeline)) {
             if (!haveAllReturned.test(topology)) {
                 return;
             }
