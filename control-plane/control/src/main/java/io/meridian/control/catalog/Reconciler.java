@@ -85,6 +85,7 @@ public final class Reconciler implements AutoCloseable {
     private final Map<String, Comparison> compared = new ConcurrentHashMap<>();
     private volatile boolean isLeading;
     private volatile boolean isMarkerDue;
+    private volatile boolean isRepeatDue;
     // Used only by tick: when the comparison was last repeated, and when the marker was last seen to be outdated.
     private long repeatedNanos;
     private long unmarkedNanos;
@@ -150,6 +151,7 @@ public final class Reconciler implements AutoCloseable {
             changed.clear();
             compared.clear();
         } else if (isMarkerDue
+                || isRepeatDue
                 || !uncompared().isEmpty()
                 || changed.values().stream().anyMatch(this::isDue)
                 || pending.values().stream().anyMatch(check -> check.attempts().isDue())) {
@@ -164,7 +166,7 @@ public final class Reconciler implements AutoCloseable {
         boolean isSettled = repeatedNanos - unmarkedNanos > REPEAT_OFTEN_NANOS;
         if (isDue(repeatedNanos + (isSettled ? REPEAT_RARELY_NANOS : REPEAT_OFTEN_NANOS))) {
             repeatedNanos = clock.nanos();
-            compared.clear();
+            isRepeatDue = true;
         }
     }
 
@@ -188,6 +190,11 @@ public final class Reconciler implements AutoCloseable {
     private void run(LeaderTasks.Tenure tenure) {
         try {
             store.sync();
+            if (isRepeatDue) {
+                // Not in tick, or a slow run would never find all groups compared at its end.
+                isRepeatDue = false;
+                compared.clear();
+            }
             takeDueChanges();
             Map<String, ControlException> down = new HashMap<>();
             long version = groups.topology().version();
