@@ -341,13 +341,15 @@ final class FailedOverMoveIT {
 
             Await.until(
                     "the replay stops",
-                    () -> operator.post("ap-1", "replay-lost?run=3").body().contains("waits for its move"));
+                    () -> operator.post("ap-1", "replay-lost?run=3").statusCode() != 202);
+            assertThat(operator.post("ap-1", "replay-lost?run=3").body()).contains("a move has copied", "eu/0");
 
             cluster.start("eu-1");
             Await.until(
                     "the move has ended",
                     () -> cluster.node("ap-1").topology().move().isEmpty());
-            operator.runUntilDone("ap-1", "replay-lost?run=4");
+            awaitReply(cluster, "us-1", "GET lost", "(nil)");
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=4")).contains("replayed 1 writes");
             awaitReply(cluster, "us-1", "GET lost", "1");
         }
     }
