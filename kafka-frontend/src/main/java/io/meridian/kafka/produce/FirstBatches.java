@@ -61,6 +61,9 @@ final class FirstBatches {
         if (hold == null) {
             return true;
         }
+        if (batch.epoch < hold.epoch) {
+            return false;
+        }
         if (batch.isFirst()) {
             holds.remove(batch.key);
             return true;
@@ -69,7 +72,7 @@ final class FirstBatches {
         if (refusals == FOLLOWERS_MAX) {
             return true;
         }
-        holds.put(batch.key, new Hold(Math.max(batch.epoch, hold.epoch), refusals + 1));
+        holds.put(batch.key, new Hold(batch.epoch, refusals + 1));
         return false;
     }
 
@@ -82,7 +85,8 @@ final class FirstBatches {
     }
 
     synchronized void failed(Position batch) {
-        if (batch.isFirst()) {
+        Hold hold = holds.get(batch.key);
+        if (batch.isFirst() && (hold == null || hold.epoch <= batch.epoch)) {
             holds.putLast(batch.key, new Hold(batch.epoch, 0));
             if (holds.size() > HOLDS_MAX) {
                 var _ = holds.pollFirstEntry();

@@ -45,6 +45,17 @@ class FirstBatchesTest {
     }
 
     @Test
+    void batchesOfAnOlderEpochNeitherEndNorUseUpAHold() {
+        batches.failed(at(1, 0));
+        batches.failed(at(0, 0));
+
+        for (int sequence = 0; sequence < 5; sequence++) {
+            assertThat(batches.admit(at(0, sequence))).isFalse();
+        }
+        assertThat(batches.admit(at(1, 1))).isFalse();
+    }
+
+    @Test
     void aHoldConcernsOneDatabase() {
         batches.failed(at(0, 0));
 
