@@ -12,6 +12,7 @@ import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,50 @@ final class LostRegionBackupsIT {
             var _ = deleteBackup(notes, backup).ok();
             notes.owner().delete(path).fails(504, "no longer accepts clients");
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aCompletedBackupThatTheSurvivorsKnowAsPendingIsNotTakenAgain() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(plan(), folder);
+                Operator operator = new Operator(cluster)) {
+            BackedUpDatabase shop = create(cluster, "shop", "'primary_region':'ap','read_regions':['eu']");
+            var _ = shop.run("eu-1", "SET k before");
+            // The backup waits for this walk.
+            try (var _ = cluster.replica("ap-1", "ap")
+                    .awaitWalk(shop.id(), Duration.ofMinutes(1), () -> {})
+                    .orElseThrow()) {
+                var _ = shop.owner()
+                        .post(BackedUpDatabase.BASE + "create-backup/" + shop.uuid() + "?wait=0", "{'name':'one'}")
+                        .ok();
+                awaitOldest(shop.at("eu-1"), "pending");
+                assertThat(shop.run("ap-1", "SET marker 1", "WAITAOF 1 1 20000"))
+                        .endsWith("[1, 1]");
+                cluster.stop("eu-1");
+            }
+            awaitOldest(shop, "completed");
+            String backup = shop.backups().get(0).get("backup_id").asText();
+            cluster.kill("ap-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            BackedUpDatabase survivor = shop.at("eu-1");
+            awaitOldest(survivor, "failed");
+            var _ = survivor.run("eu-1", "SET k after");
+            var _ = survivor.backUp("two");
+            cluster.start("ap-1");
+
+            awaitOldest(survivor, "completed");
+            survivor.restore(backup);
+            assertThat(survivor.run("eu-1", "GET k")).containsExactly("before");
+        }
+    }
+
+    private static void awaitOldest(BackedUpDatabase database, String state) {
+        Await.until("the oldest backup is " + state, () -> {
+            JsonNode all = database.backups();
+            return all.path(all.size() - 1).path("state").asText().equals(state);
+        });
     }
 
     @Test

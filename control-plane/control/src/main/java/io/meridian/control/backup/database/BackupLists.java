@@ -26,6 +26,13 @@ import java.util.stream.Stream;
  * database is in one record, so that a compare-and-set orders its backups and restores. Thread-safe.
  */
 final class BackupLists {
+    /**
+     * The stored error of a backup whose owner may have seen it completed. Writing it again would replace its data with
+     * later data.
+     */
+    static final String FAILED_OVER = "a failover interrupted it. If the lost region had completed it,"
+            + " it is listed as completed when that region returns";
+
     private static final String PREFIX = "backups/";
 
     private final RecordStore store;
@@ -136,6 +143,14 @@ final class BackupLists {
     /** A list in which the matching backups are to be deleted. */
     static BackupListRecord deleting(BackupListRecord list, Predicate<BackupRecord> which) {
         return with(list, which, backup -> backup.setState(BackupRecord.State.DELETING));
+    }
+
+    /** Whether a list lacks a backup that was completed before a failover, or lacks its completion. */
+    static boolean hasForgotten(BackupListRecord list, String id) {
+        return find(list, id)
+                .map(backup -> backup.getState() == BackupRecord.State.PENDING
+                        || backup.getState() == BackupRecord.State.FAILED)
+                .orElse(true);
     }
 
     /** A list in which a backup has failed, if it was pending. */

@@ -203,15 +203,18 @@ public final class DatabaseBackups implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Adds a pending backup, which replaces a failed one of its kind. */
+    /** Adds a pending backup, which replaces a failed one of its kind, unless that may yet prove complete. */
     static BackupListRecord withNew(
             JobContext context, BackupListRecord list, DatabaseRecord database, BackupRecord.Builder backup) {
         return BackupLists.deleting(
                         list,
-                        old -> old.getState() == BackupRecord.State.FAILED && old.getIsDaily() == backup.getIsDaily())
+                        old -> old.getState() == BackupRecord.State.FAILED
+                                && old.getIsDaily() == backup.getIsDaily()
+                                && !old.getError().equals(BackupLists.FAILED_OVER))
                 .toBuilder()
                 .addBackups(backup.setCreatedMillis(context.clock().wallMillis())
                         .setCluster(context.storage().cluster())
+                        .setMetadataEpoch(context.groups().topology().metadataEpoch())
                         .setDatabase(database.getUuid()))
                 .build();
     }
@@ -306,11 +309,14 @@ public final class DatabaseBackups implements AutoCloseable {
                 BackupLists.in(lost, BackupRecord.State.COMPLETED).toList()) {
             context.records().change(batch -> {
                 BackupListRecord list = BackupLists.read(batch, database);
-                if (BackupLists.find(list, backup.getId()).isEmpty() && hasFiles(backup)) {
+                if (BackupLists.hasForgotten(list, backup.getId()) && hasFiles(backup)) {
                     boolean isDeleted = DatabaseRecords.read(batch, database)
                             .map(record -> record.getState() == DatabaseRecord.State.DELETING)
                             .orElseGet(() -> context.databases().isGone(database));
-                    List<BackupRecord> all = Stream.concat(list.getBackupsList().stream(), Stream.of(backup))
+                    List<BackupRecord> all = Stream.concat(
+                                    list.getBackupsList().stream()
+                                            .filter(other -> !other.getId().equals(backup.getId())),
+                                    Stream.of(backup))
                             .sorted(Comparator.comparingLong(BackupRecord::getCreatedMillis))
                             .toList();
                     list = list.toBuilder().clearBackups().addAllBackups(all).build();

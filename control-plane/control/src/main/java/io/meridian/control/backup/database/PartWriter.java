@@ -63,6 +63,10 @@ final class PartWriter {
         if (!backup.getCluster().equals(storage.cluster())) {
             throw JobException.permanent("the cluster was restored before the backup was complete");
         }
+        if (backup.hasMetadataEpoch()
+                && backup.getMetadataEpoch() != context.groups().topology().metadataEpoch()) {
+            throw JobException.permanent(BackupLists.FAILED_OVER);
+        }
         storage.mark();
         if (!backup.getRequestedOn().isEmpty()) {
             storage.requireSharedWith(backup, backup.getRequestedOn());
