@@ -77,14 +77,11 @@ final class InflightBatch {
     }
 
     /**
-     * Writes that one epoch may have applied never go to another, because {@code admin replay-lost} would apply them
-     * again. Nor does a signed request: another epoch lacks the record of its signature, and may have run a copy.
+     * A batch stays in the epoch in which it was routed. A later one may have to refuse its database, and lacks the
+     * records of its signatures. And {@code admin replay-lost} repeats the writes that the old one has applied.
      */
     boolean mayBeSentIn(long epoch) {
-        if (maybeApplied && batch.writes() > 0) {
-            return epoch == batch.epoch();
-        }
-        return epoch == firstEpoch || !batch.hasSigned();
+        return epoch == firstEpoch;
     }
 
     /** Acquires the budget for one more command. */

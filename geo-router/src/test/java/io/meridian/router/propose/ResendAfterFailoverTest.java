@@ -30,22 +30,28 @@ class ResendAfterFailoverTest extends RemoteLeaderFixture {
         assertThat(replies).singleElement().asString().startsWith("UNKNOWN");
     }
 
+    /** It was routed before the failover, after which the group may have to refuse its database. */
     @Test
-    void aWriteThatTheOldLeaderHasRefusedIsResent() {
+    void aWriteThatTheOldLeaderHasRefusedFails() {
         failAfterFailover(Outcome.NOT_APPLIED);
 
-        assertThat(written).hasSize(2);
-        assertThat(writtenEpoch).isEqualTo(EPOCH);
-        assertThat(replies).isEmpty();
+        assertThat(written).hasSize(1);
+        assertThat(replies)
+                .singleElement()
+                .asString()
+                .contains("has failed over")
+                .doesNotStartWith("UNKNOWN");
     }
 
     @Test
     void aWriteIsResentWithinTheEpochInWhichItsOutcomeIsUnknown() {
-        failAfterFailover(Outcome.NOT_APPLIED);
-
+        failOver(EPOCH);
+        assertThat(send("INCR n")).isTrue();
+        time.settle();
         fail(Outcome.UNKNOWN);
 
-        assertThat(written).hasSize(3);
+        assertThat(written).hasSize(2);
+        assertThat(writtenEpoch).isEqualTo(EPOCH);
         assertThat(replies).isEmpty();
     }
 

@@ -48,7 +48,6 @@ public final class CommandBatch {
     private long ackedBelow;
     private int featureLevel;
     private boolean addsNothing = true;
-    private boolean hasSigned;
     private boolean writesHiddenKeys;
     private boolean timesAll;
     private boolean isTraced;
@@ -187,17 +186,11 @@ public final class CommandBatch {
         return sequence;
     }
 
-    /** Whether its origin has added a write of a signed request, which only the epoch that recorded it may apply. */
-    public boolean hasSigned() {
-        return hasSigned;
-    }
-
     /** Appends the provenance of the write or transaction that the caller appends next, if that has one. */
     public void provenance(@Nullable Provenance provenance) {
         if (provenance != null) {
             CommandCodec.writeProvenance(bytes, provenance);
             featureLevel = Math.max(featureLevel, provenance.featureLevel());
-            hasSigned |= provenance.signedSeconds() != Provenance.NONE;
         }
     }
 
@@ -297,7 +290,6 @@ public final class CommandBatch {
         copy.writes = writes;
         copy.featureLevel = featureLevel;
         copy.addsNothing = addsNothing;
-        copy.hasSigned = hasSigned;
         copy.writesHiddenKeys = writesHiddenKeys;
         return copy;
     }
