@@ -10,6 +10,7 @@ import io.meridian.cluster.DatabaseProbe;
 import io.meridian.cluster.DatabaseProbe.Ports;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.Operator;
+import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
@@ -312,6 +313,47 @@ final class FailedOverMoveIT {
                     held.write("GET /v2/redis/list-backup/{id} -> /0/backup_id").asText();
             held.write("POST /v2/redis/restore-backup/{id}?wait=50 | {'backup_id':'" + backup + "'}");
             held.write("AWAIT POST /exists/moved | Meridian-Consistency: linearizable -> /result >= 1");
+        }
+    }
+
+    /** Otherwise the cluster ends a relocation whose target has no replica left. */
+    @Test
+    void aRelocationWaitsForATargetWhoseOnlyRegionIsDown() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(THREE_REGIONS.withKafka().with(DatabaseProbe.SETTINGS), folder);
+                Operator operator = new Operator(cluster)) {
+            prepareSurvivor(cluster, operator);
+            JsonNode created = Ports.of(cluster, "ap-1")
+                    .owner()
+                    .post("/v2/redis/database", "{'name':'shop','primary_region':'ap','read_regions':['eu','us']}")
+                    .ok();
+            DatabaseProbe shop = new DatabaseProbe(
+                    Ports.of(cluster, "eu-1"),
+                    Map.of(
+                            "id",
+                            created.get("database_id").asText(),
+                            "token",
+                            created.get("password").asText()));
+            shop.awaitServed();
+            cluster.node("eu-1").store().failpoints().arm(Failpoint.MOVE_HOLDS_COMMANDS, () -> cluster.stop("us-1"));
+            shop.write("PATCH /v2/redis/database/{id} | {'primary_region':'eu','read_regions':[]}");
+            Await.until(
+                    "the keys have moved",
+                    () -> cluster.node("eu-1").topology().record().getLayoutsCount() > 0
+                            && cluster.node("eu-1").topology().move().isEmpty());
+            shop.write("SET moved 1");
+            cluster.kill("ap-1", "eu-1");
+            cluster.start("us-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+
+            new AutomaticChanges(
+                            cluster.node("us-1").metadata(),
+                            cluster.node("us-1").router())
+                    .endStuckMove();
+
+            assertThat(cluster.node("us-1").topology().move()).isPresent();
+            cluster.start("eu-1");
+            shop.at(Ports.of(cluster, "us-1"))
+                    .write("AWAIT POST /exists/moved | Meridian-Consistency: linearizable -> /result >= 1");
         }
     }
 

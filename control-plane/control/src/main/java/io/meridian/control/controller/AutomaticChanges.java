@@ -133,6 +133,15 @@ public final class AutomaticChanges {
                 .isPresent();
     }
 
+    /** Whether the source has been failed over, or may be soon. Only the move's record then keeps it from serving. */
+    private static boolean guardsSource(MoveRecord move, ReplicaReports reports) {
+        Topology now = reports.topology();
+        return now.holdsSource(move.getDatabase(), move.getSource())
+                || now.findGroup(GroupId.parse(move.getSource()))
+                        .filter(source -> !reports.isLed(source.id()) && !reports.isStranded(source))
+                        .isPresent();
+    }
+
     private boolean seemsStranded(Group group) {
         return group.isRestricted() && group.nodes().stream().noneMatch(loader::isReachable);
     }
@@ -156,7 +165,7 @@ public final class AutomaticChanges {
         Layout from = Topology.layoutOf(move.getFrom());
         if (router.catalog().isDeleted(move.getDatabase())) {
             loader.moves().finish(move, from, "the database was deleted");
-        } else if ((move.getIsCancelled() || move.getIsAutomatic())
+        } else if ((move.getIsCancelled() || (move.getIsAutomatic() && !guardsSource(move, reports)))
                 && groupsOf(move, reports.topology()).anyMatch(reports::isStranded)) {
             loader.moves().finish(move, from, move.getIsCancelled() ? "" : "one of its groups does not respond");
         }

@@ -88,11 +88,6 @@ public final class MoveCoordinator {
         return loader.topology().mayHaveLostSwitchTo(layout);
     }
 
-    /** Whether a fence belongs to the epoch of an abandoned failover. */
-    public boolean isOfGivenUpEpoch(Layout.Fence fence) {
-        return loader.topology().isOfAbandonedEpoch(fence);
-    }
-
     /** This node's name. */
     public String self() {
         return self.name();

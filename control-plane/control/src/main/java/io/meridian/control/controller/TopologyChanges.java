@@ -12,15 +12,14 @@ import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.Change;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Carries out topology changes, one at a time. Rejects any that another operation {@linkplain #EXCLUSIONS excludes}, or
- * that would cost a group its majority.
+ * Carries out topology changes, one at a time. Rejects any that another operation {@linkplain #exclusionsOf excludes},
+ * or that would cost a group its majority.
  */
 record TopologyChanges(MetadataLoader loader) {
     /** A change may put a node over its memory limit by a quarter; evictions or removals bring it back. */
@@ -43,10 +42,34 @@ record TopologyChanges(MetadataLoader loader) {
      * What excludes each kind of change, besides another change in progress. It applies even to a request that
      * supersedes or seems to need no change: after a restore, the keys may not be where they seem to be.
      */
-    private static final Map<ChangeKind, List<Obstacle>> EXCLUSIONS = Map.of(
-            ChangeKind.MOVE_DATABASE, List.of(Obstacle.MOVE, Obstacle.RESTORED_GROUP, Obstacle.CONTEST),
-            ChangeKind.MOVE_PREFIX, List.of(Obstacle.MOVE, Obstacle.RESTORED_GROUP, Obstacle.CONTEST),
-            ChangeKind.PLACE_GROUP, List.of(Obstacle.RESTORED_GROUP));
+    private static List<Obstacle> exclusionsOf(ChangeKind kind) {
+        return switch (kind) {
+            case MOVE_DATABASE, MOVE_PREFIX -> List.of(Obstacle.MOVE, Obstacle.RESTORED_GROUP, Obstacle.CONTEST);
+            case PLACE_GROUP -> List.of(Obstacle.RESTORED_GROUP);
+            case ADD_NODE,
+                    JOIN,
+                    REMOVE_NODE,
+                    PROMOTE,
+                    PROMOTE_IN_GROUP,
+                    DEMOTE,
+                    DEMOTE_IN_GROUP,
+                    SET_VOTERS,
+                    RESTORE_VOTERS,
+                    ADD_REGION,
+                    REMOVE_REGION,
+                    ADD_GROUP,
+                    REMOVE_GROUP,
+                    BALANCE,
+                    BALANCE_REGION,
+                    LIMIT_REPLICAS,
+                    UNLIMIT_REPLICAS,
+                    SWITCHOVER_GROUP,
+                    SWITCHOVER_REGION,
+                    FAILOVER_GROUP,
+                    FAILOVER_REGION,
+                    CANCEL_MOVE -> List.of();
+        };
+    }
 
     /**
      * A request for a change, which the caller repeats until it is done.
@@ -212,7 +235,7 @@ record TopologyChanges(MetadataLoader loader) {
     static void requireAdmitted(ChangeKind kind, Function<Topology, AffectedKeys> keys, ReplicaReports replicaReports)
             throws RefusedException {
         Topology now = replicaReports.topology();
-        for (Obstacle obstacle : EXCLUSIONS.getOrDefault(kind, List.of())) {
+        for (Obstacle obstacle : exclusionsOf(kind)) {
             Optional<String> refusal =
                     switch (obstacle) {
                         case MOVE ->
@@ -236,12 +259,12 @@ record TopologyChanges(MetadataLoader loader) {
     /** A second move from the database's old group would create a rival layout. */
     private static Optional<String> awaitedGroup(AffectedKeys keys, ReplicaReports replicaReports) {
         if (replicaReports.topology().findGroup(GroupId.parse(keys.group())).isEmpty()) {
-            return Optional.of("its keys are in group " + keys.group()
+            return Optional.of("the database's keys are in group " + keys.group()
                     + ", which the cluster lacks: after a restore, see the nodes' /readyz");
         }
         return replicaReports
                 .waitingGroupWith(keys.database())
-                .map(group -> "it has moved to the restored group " + group + ", which has yet to start");
+                .map(group -> "the database has moved to the restored group " + group + ", which has yet to start");
     }
 
     /** The outcome while a change {@linkplain ChangeRequest#isInDoubt is in doubt}. */

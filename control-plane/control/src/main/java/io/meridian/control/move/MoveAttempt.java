@@ -168,7 +168,8 @@ final class MoveAttempt {
         Layout.Fence asked = targetSteps.entry();
         boolean isOutdated = source.stage() == KeyOwnership.Stage.LEFT
                 && fenceIn(source.next(), asked)
-                        .filter(fence -> fence.epoch() > asked.epoch() && !moves.isOfGivenUpEpoch(fence))
+                        .filter(fence -> fence.epoch() > asked.epoch()
+                                && !moves.topology().isOfAbandonedEpoch(fence))
                         .isPresent();
         if (isOutdated) {
             throw MoveException.retryable(FAILED_OVER);
@@ -293,7 +294,8 @@ final class MoveAttempt {
     }
 
     /**
-     * Whichever region survives a failover then knows to hold the source. An operator may move keys during an outage.
+     * Requires that every region has an automatic move's record on disk, so that the survivor of any failover knows to
+     * hold the source. An operator may move keys during an outage.
      */
     private void requireAnnounced() {
         Set<String> unaware = move.getIsAutomatic() ? moves.regionsWithout(move) : Set.of();

@@ -37,7 +37,8 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
     public record Prefix(Bytes start, String group) {}
 
     /**
-     * The log entry at which a group gave away or received keys. A session must never read state from before it.
+     * A log position that can be compared outside its group. In a layout, it is the entry at which the group gave away
+     * or received keys, and a session must never read state from before it.
      *
      * @param epoch the group's epoch when it wrote the entry; 0 before its first failover. In a later epoch the
      *     entry may be lost and its index reused
