@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -83,7 +84,10 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Whether to shrink a plan that fails (default: only a campaign's first).")
     private @Nullable Boolean shrinks;
 
-    @Option(names = "--mutant", paramLabel = "NAME", description = "Puts an old bug from simulation/mutants back.")
+    @Option(
+            names = "--mutant",
+            paramLabel = "NAME",
+            description = "Puts an old bug from simulation/mutants back, or several, separated by commas.")
     private @Nullable String mutant;
 
     @Option(
@@ -161,10 +165,16 @@ public final class SimulateCommand implements Callable<Integer> {
             return build;
         }
         List<String> known = Mutant.namesIn(module.resolve("mutants"));
-        if (!known.contains(mutant)) {
-            throw new IllegalArgumentException("there is no mutant '" + mutant + "': expected one of " + known);
+        List<Mutant> chosen = new ArrayList<>();
+        for (String name : mutant.split(",", -1)) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException("there is no mutant '" + name + "': expected one of " + known);
+            }
+            chosen.add(Mutant.read(module.resolve("mutants"), name));
         }
-        return Mutant.read(module.resolve("mutants"), mutant)
+        return chosen.stream()
+                .reduce(Mutant::and)
+                .orElseThrow()
                 .compile(build, root(), module.resolve("target/mutants").resolve(mutant));
     }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine;
 /** Runs the simulator. Its failures are kept in {@code simulation/target/runs}. */
 class SimulationIT {
     private static final Path MODULE = SourceTree.ROOT.resolve("simulation");
-    private static final List<Long> FIXED_SEEDS = List.of(1L, 3L);
+    private static final List<Long> FIXED_SEEDS = List.of(1L, 2L);
     private static final int SCHEDULES = 3;
     private static final int MUTANT_SCHEDULES = 30;
 

@@ -144,8 +144,9 @@ public final class Campaign {
         Failure failure = new Failure(plan, report);
         failures.add(failure);
         onFailure.accept(failure);
-        progress.accept("seed %d violates %s: %s"
+        progress.accept("scenario %d, seed %d violates %s: %s"
                 .formatted(
+                        finished,
                         plan.seed(),
                         report.violated(),
                         report.evidence().lines().findFirst().orElse("")));

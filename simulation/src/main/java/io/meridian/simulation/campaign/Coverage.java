@@ -28,7 +28,9 @@ public final class Coverage {
             text.append("\n%2s %-18s".formatted(row.isFault() ? "" : columns.indexOf(row) + 1, row));
             columns.stream()
                     .filter(column -> column.compareTo(row) < 0)
-                    .forEach(column -> text.append("%5d".formatted(counts.getOrDefault(Pair.of(column, row), 0))));
+                    .map(column -> Pair.of(column, row))
+                    .forEach(pair ->
+                            text.append("%5s".formatted(Pair.ALL.contains(pair) ? counts.getOrDefault(pair, 0) : "-")));
         }
         return text.append('\n').toString();
     }

@@ -57,6 +57,14 @@ public record Mutant(String name, String description, List<Edit> edits) {
         return new Mutant(name, blocks[0].strip(), edits);
     }
 
+    /** Both bugs at once. It does not fit the sources if they change the same lines. */
+    public Mutant and(Mutant other) {
+        return new Mutant(
+                name + "," + other.name,
+                description + "\n" + other.description,
+                Stream.concat(edits.stream(), other.edits.stream()).toList());
+    }
+
     private static String linesOf(String block, String mark) {
         return block.lines()
                 .skip(1)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.check;
 
+import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Pair;
 import io.meridian.simulation.runtime.Scheduler;
@@ -19,13 +20,20 @@ public final class Activities {
     /** One attempt at an action. */
     public final class Activity {
         private final Action action;
-        private final long beganNanos = scheduler.nowNanos();
+        private final Database database;
+        private long beganNanos = scheduler.nowNanos();
         private long endedNanos = Long.MAX_VALUE;
         private Effect effect = Effect.NONE;
         private Predicate<String> isConfinedTo = _ -> false;
 
-        private Activity(Action action) {
+        private Activity(Action action, Database database) {
             this.action = action;
+            this.database = database;
+        }
+
+        /** Declares that it has only waited so far. */
+        public void beginNow() {
+            beganNanos = scheduler.nowNanos();
         }
 
         /** Declares that a fault makes no difference once one of these regions is lost. */
@@ -55,8 +63,8 @@ public final class Activities {
         this.scheduler = scheduler;
     }
 
-    public Activity begin(Action action) {
-        all.add(new Activity(action));
+    public Activity begin(Action action, Database database) {
+        all.add(new Activity(action, database));
         return all.getLast();
     }
 
@@ -77,16 +85,18 @@ public final class Activities {
     }
 
     /**
-     * The pairs that were in effect at the same time. Of two operations that exclude each other, it suffices that one
-     * was refused during the other.
+     * The pairs that were in effect at the same time. Two operations on a database must concern the same one. Of those,
+     * and of two that exclude each other, it suffices that one was refused during the other.
      */
     public List<Pair> overlaps() {
         Set<Pair> found = new HashSet<>();
         for (Activity one : all) {
             for (Activity other : all) {
-                boolean wasExcluded =
-                        other.effect == Effect.REFUSED && one.action.isExclusive() && other.action.isExclusive();
+                boolean areOnDatabases = one.action.isOnDatabase() && other.action.isOnDatabase();
+                boolean wasExcluded = other.effect == Effect.REFUSED
+                        && (areOnDatabases || (one.action.isExclusive() && other.action.isExclusive()));
                 if (one.effect == Effect.DONE
+                        && (!areOnDatabases || one.database.equals(other.database))
                         && (other.effect == Effect.DONE || wasExcluded)
                         && one.overlaps(other.beganNanos, other.endedNanos)) {
                     found.add(Pair.of(one.action, other.action));

@@ -8,23 +8,28 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What the clients were told, and the events that weaken the guarantees. */
 public final class History {
     private static final int OPERATIONS_MAX = 100_000;
 
+    private final Scheduler scheduler;
     private final Recorder recorder;
     private final List<Write> writes = new ArrayList<>();
     private final List<List<String>> transactions = new ArrayList<>();
     private final Set<String> confirmed = new HashSet<>();
-    private final List<Restore> restores = new ArrayList<>();
+    private final List<Restore> databaseRestores = new ArrayList<>();
+    private final List<Restore> clusterRestores = new ArrayList<>();
     private int values;
     private int sessions;
     private int failovers;
-    private int clusterRestores;
+    private long firstFailoverNanos = Long.MAX_VALUE;
+    private long replicatedUntilNanos;
     private boolean mayLoseConfirmed;
 
     public History(Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.recorder = new Recorder(scheduler::nowNanos, OPERATIONS_MAX);
     }
 
@@ -74,9 +79,25 @@ public final class History {
         return writes.stream().filter(Write::isAcknowledged).count();
     }
 
+    /** Records that all regions will get the writes so far before any fault begins. */
+    public void markReplicated() {
+        replicatedUntilNanos = scheduler.nowNanos();
+    }
+
+    /** The time up to which no failover has lost a write. */
+    public long intactUntilNanos() {
+        return hasFailover() ? replicatedUntilNanos : Long.MAX_VALUE;
+    }
+
+    /** When the first failover, or the first restore of this database, began; {@link Long#MAX_VALUE} if none has. */
+    long cutNanos(Database database) {
+        return restoresOf(database).stream().mapToLong(Restore::requestedNanos).reduce(firstFailoverNanos, Math::min);
+    }
+
     /** Records that a failover may begin. */
     public void beginFailover() {
-        restores.forEach(Restore::reopen);
+        firstFailoverNanos = Math.min(firstFailoverNanos, scheduler.nowNanos());
+        databaseRestores.forEach(restore -> restore.setCertain(false));
         mayLoseConfirmed |= ++failovers > 1;
     }
 
@@ -99,29 +120,40 @@ public final class History {
     }
 
     public void add(Restore restore) {
-        restores.add(restore);
+        databaseRestores.add(restore);
+    }
+
+    /** Records that a group has replaced a database's data with that of a backup. */
+    void databaseRestored() {
+        databaseRestores.forEach(restore -> restore.applied(scheduler.nowNanos()));
     }
 
     public void addClusterRestore(Restore restore) {
-        restores.forEach(Restore::reopen);
-        restores.add(restore);
-        clusterRestores++;
+        databaseRestores.forEach(earlier -> earlier.setCertain(false));
+        clusterRestores.add(restore);
+    }
+
+    /** Records that the operator continues without the keys that a restored cluster lacks. */
+    public void acceptLoss() {
+        clusterRestores.forEach(Restore::acceptLoss);
     }
 
     public void remove(Restore refused) {
-        restores.remove(refused);
+        databaseRestores.remove(refused);
     }
 
     public int clusterRestores() {
-        return clusterRestores;
+        return clusterRestores.size();
     }
 
     List<Restore> restoresOf(Database database) {
-        return restores.stream().filter(restore -> restore.covers(database)).toList();
+        return Stream.concat(databaseRestores.stream(), clusterRestores.stream())
+                .filter(restore -> restore.covers(database))
+                .toList();
     }
 
     /** Whether all groups still have their first history. */
     boolean isUnbroken() {
-        return failovers == 0 && clusterRestores == 0;
+        return failovers == 0 && clusterRestores.isEmpty();
     }
 }

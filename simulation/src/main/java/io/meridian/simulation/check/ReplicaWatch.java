@@ -3,6 +3,7 @@ package io.meridian.simulation.check;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.Layout;
@@ -64,7 +65,10 @@ public final class ReplicaWatch implements Hooks.Observer {
 
     // By database: when its source stopped serving, if its target has yet to begin.
     private final Map<Integer, Long> unservedSinceNanos = new HashMap<>();
+    // The threads whose current entry completes a database's restore.
+    private final Set<Thread> restoring = new HashSet<>();
     private boolean allowsLongSwitches;
+    private int repairedChunks;
     private long repairsStalledUntilNanos;
 
     private record Generation(int clusterRestores, int database, long number) {}
@@ -114,14 +118,30 @@ public final class ReplicaWatch implements Hooks.Observer {
         repairsStalledUntilNanos = Math.max(repairsStalledUntilNanos, scheduler.nowNanos() + time.toNanos());
     }
 
+    /** How often a node has been about to fetch a part of a segment. */
+    public int repairedChunks() {
+        return repairedChunks;
+    }
+
     @Override
     public void returned(String probe, Object target, Object[] arguments) {
         String node = scheduler.currentProcess().name();
         try {
             switch (Probe.valueOf(probe)) {
                 case ENTRY_APPLIED -> applied(node, (AppliedState) target, (Long) arguments[0], (Bytes) arguments[1]);
-                case STATE_REPLACED -> noteCopies(node, ((AppliedState) target).ownerships());
-                case REPAIRING -> scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
+                case STATE_REPLACED -> {
+                    restoring.remove(Thread.currentThread());
+                    noteCopies(node, ((AppliedState) target).ownerships());
+                }
+                case RESTORE_ADVANCED -> {
+                    if (((RestoreLock) arguments[1]).stage() == RestoreLock.Stage.RESTORED) {
+                        restoring.add(Thread.currentThread());
+                    }
+                }
+                case REPAIRING -> {
+                    repairedChunks++;
+                    scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
+                }
                 case ELECTED -> {
                     leaders.put((String) APPLIER_GROUP.get((Applier) target), node);
                     signals.fire(Trigger.ELECTED, node);
@@ -148,9 +168,13 @@ public final class ReplicaWatch implements Hooks.Observer {
         LastApplied last = lastApplied.put(node + " " + group, new LastApplied(new WeakReference<>(state), index));
         CRC32C checksum = new CRC32C();
         checksum.update(entry.array(), entry.offset(), entry.length());
+        Position position = new Position(lineage, state.epoch(), index);
+        if (restoring.remove(Thread.currentThread()) && !entries.containsKey(position)) {
+            history.databaseRestored();
+        }
         if (state.isInitialized()) {
             compare(
-                    new Position(lineage, state.epoch(), index),
+                    position,
                     new Applied(
                             node,
                             checksum.getValue(),

@@ -4,18 +4,15 @@ package io.meridian.simulation.check;
 import io.meridian.simulation.cluster.Database;
 import java.util.function.Predicate;
 
-/**
- * A restore that may have happened, and the writes that it may have undone.
- *
- * <p>Its end stays open until it is known, and opens again if a failover or another restore may repeat it.
- */
+/** A restore that was requested, and the writes that it may have undone. It undoes none until it has been applied. */
 public final class Restore {
     private final Predicate<Database> covers;
-    private final long keepsUntilNanos;
     private final long dropsFromNanos;
     private final long requestedNanos;
-    private long endedNanos = Long.MAX_VALUE;
-    private boolean isCompleted;
+    private long keepsUntilNanos;
+    private long appliedNanos;
+    private boolean isCertain;
+    private boolean isUneven;
 
     /**
      * @param keepsUntilNanos the backup has all writes that were acknowledged before this
@@ -28,14 +25,29 @@ public final class Restore {
         this.requestedNanos = requestedNanos;
     }
 
-    public void completed(long nanos) {
-        endedNanos = nanos;
-        isCompleted = true;
+    /** Records that a group has replaced its data. That may happen again after a failover. */
+    public void applied(long nanos) {
+        appliedNanos = nanos;
     }
 
-    void reopen() {
-        endedNanos = Long.MAX_VALUE;
-        isCompleted = false;
+    /** Sets whether the final state must show it: it has succeeded, and nothing has undone it. */
+    public void setCertain(boolean certain) {
+        isCertain = certain;
+    }
+
+    /** Records that its groups end at different times, so that moved keys may have no copy. */
+    public void markUneven() {
+        isUneven = true;
+    }
+
+    void acceptLoss() {
+        if (isUneven) {
+            keepsUntilNanos = 0;
+        }
+    }
+
+    long requestedNanos() {
+        return requestedNanos;
     }
 
     boolean covers(Database database) {
@@ -43,11 +55,11 @@ public final class Restore {
     }
 
     boolean mayUndo(Write write) {
-        return write.returnNanos() > keepsUntilNanos && write.callNanos() < endedNanos;
+        return write.returnNanos() > keepsUntilNanos && write.callNanos() < appliedNanos;
     }
 
     boolean mustUndo(Write write) {
-        return isCompleted && write.isAcknowledged() && write.callNanos() > dropsFromNanos && precedes(write);
+        return isCertain && write.isAcknowledged() && write.callNanos() > dropsFromNanos && precedes(write);
     }
 
     boolean precedes(Write write) {

@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Compares what one database holds with what its clients were told. */
@@ -27,6 +29,7 @@ public final class WriteCheck {
     private final Database database;
     private final List<Write> writes;
     private final List<Restore> restores;
+    private final List<String> found;
     private final Map<String, Long> counts;
 
     /** @param found the values in its lists and its topic, and the messages that the receiver has got */
@@ -35,6 +38,7 @@ public final class WriteCheck {
         this.database = database;
         this.writes = history.writesTo(database);
         this.restores = history.restoresOf(database);
+        this.found = found;
         this.counts = found.stream().collect(Collectors.groupingBy(value -> value, Collectors.counting()));
     }
 
@@ -61,9 +65,11 @@ public final class WriteCheck {
 
     /** The acknowledged writes that are missing without a reason. */
     public List<Write> lost(LostWrites kept) {
-        boolean mayBeInFiles = history.hasFailover() && (!kept.areReplayed() || !restores.isEmpty());
+        // A restore may have undone an earlier replay.
+        boolean mayBeUnreplayed = kept.held().contains(database.name()) || !restores.isEmpty() || !database.exists();
+        Predicate<String> isKept = mayBeUnreplayed ? kept::has : kept.exports()::contains;
         return missing()
-                .filter(write -> !mayBeInFiles || !kept.has(write.value()))
+                .filter(write -> !history.hasFailover() || !isKept.test(write.value()))
                 .toList();
     }
 
@@ -120,23 +126,44 @@ public final class WriteCheck {
                         .filter(write -> write.returnNanos() < lastRestoredCall.getOrDefault(write.key(), 0L)));
     }
 
-    /** Checks the order of all reads and writes of its keys, unless its history has been cut. */
+    /** Checks the order of its reads and writes, up to the first failover or restore. */
     public void requireConsistency(List<Operation> finalReads) {
-        if (history.hasFailover() || !restores.isEmpty()) {
-            return;
-        }
+        long cutNanos = history.cutNanos(database);
         List<Operation> operations = history.recorder().operations().stream()
                 .filter(operation -> operation.key().startsWith(database.label() + "/"))
+                .filter(operation -> operation.callNanos() < cutNanos)
+                .map(operation ->
+                        operation.returnNanos() < cutNanos ? operation : operation.asUnknown("the history ends"))
                 .toList();
-        Verdict verdict = Verdict.all(
-                "consistent",
-                List.of(
-                        ExactlyOnce.check(operations, finalReads),
-                        SessionGuarantees.check(operations),
-                        Linearizability.check(operations, SEARCH)));
-        if (verdict instanceof Verdict.Broken(String explanation)) {
-            throw Invariant.CONSISTENCY.violated(explanation);
+        require(SessionGuarantees.check(operations));
+        require(Linearizability.check(operations, SEARCH));
+        if (cutNanos == Long.MAX_VALUE) {
+            require(ExactlyOnce.check(operations, finalReads));
+            requireTopicOrder();
         }
+    }
+
+    private static void require(Verdict verdict) {
+        switch (verdict) {
+            case Verdict.Holds _ -> {}
+            case Verdict.Broken(String explanation) -> throw Invariant.CONSISTENCY.violated(explanation);
+            case Verdict.Undecided(String reason) ->
+                throw Invariant.SIMULATOR.violated("a check is undecided: " + reason);
+        }
+    }
+
+    /** The topic has one producer, which waits for each answer. */
+    private void requireTopicOrder() {
+        List<Write> sent = writes.stream()
+                .filter(write -> write.kind() == Clients.TOPICS && write.isAcknowledged())
+                .toList();
+        requireNone(
+                Invariant.CONSISTENCY,
+                "precede an earlier record in their topic",
+                IntStream.range(1, sent.size())
+                        .filter(i -> found.indexOf(sent.get(i).value())
+                                < found.indexOf(sent.get(i - 1).value()))
+                        .mapToObj(sent::get));
     }
 
     private static void requireNone(Invariant invariant, String what, Stream<Write> offending) {

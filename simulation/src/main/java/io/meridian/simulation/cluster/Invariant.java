@@ -8,7 +8,7 @@ public enum Invariant {
     LAST_COPY("no group deletes the last complete copy of a key or segment"),
     ONE_PLACEMENT("within one history, a layout generation has one placement"),
     ACKNOWLEDGED_WRITES("each acknowledged write is applied once, or is in a lost-writes file; a refused one never is"),
-    CONSISTENCY("without a failover or a restore, writes are linearizable and reads keep their level"),
+    CONSISTENCY("until a failover or a restore, writes are linearizable and reads keep their level"),
     CONFIRMED_WRITES("a write that WAITAOF confirmed in all regions survives any single failover"),
     RESTORES("a restore yields a state that each group once had, or refuses"),
     REVOCATIONS("deleted databases, refused creations and revoked tokens stay so, and created databases stay"),

@@ -47,14 +47,16 @@ public final class Admin {
 
         public Activities.Effect effect() {
             if (hasBegun) {
-                return Activities.Effect.DONE;
+                return message().contains("no change is needed") ? Activities.Effect.NONE : Activities.Effect.DONE;
             }
             return isRefused() ? Activities.Effect.REFUSED : Activities.Effect.NONE;
         }
 
         @Override
         public String toString() {
-            return response.json().path("state").asText("") + ": " + message()
+            String state = response.json().path("state").asText("") + ": ";
+            return (message().startsWith(state) ? "" : state)
+                    + message()
                     + rows().stream().map(row -> "\n" + row).collect(Collectors.joining());
         }
     }

@@ -181,6 +181,16 @@ public final class Owner {
         return Optional.of(records);
     }
 
+    /** Whether a database is gone although neither a deletion nor a restore can have removed it. */
+    public boolean hasDisappeared(Database database) {
+        return !database.exists() && (isInitial(database) || hasCreated(database)) && !mayHaveDeleted(database);
+    }
+
+    /** Whether it was created before the steps, so that all regions and all backups know it. */
+    private boolean isInitial(Database database) {
+        return database.equals(databases.get(1));
+    }
+
     /** Checks a cluster that has recovered, after a {@link #refresh}. */
     public void requirePromises() {
         boolean keepsRevocations = !history.mayLoseConfirmed();
@@ -194,7 +204,7 @@ public final class Owner {
                     && outcomeOf(deletions, database.label()).equals(Optional.of(Outcome.OK))) {
                 throw Invariant.REVOCATIONS.violated(database + " exists, although it was deleted");
             }
-            if (!database.exists() && hasCreated(database) && !mayHaveDeleted(database) && !history.hasFailover()) {
+            if (hasDisappeared(database) && (isInitial(database) || !history.hasFailover())) {
                 throw Invariant.REVOCATIONS.violated(database + " was created, and has disappeared");
             }
         }

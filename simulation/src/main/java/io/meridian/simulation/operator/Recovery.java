@@ -226,7 +226,7 @@ public final class Recovery {
                         .anyMatch(this::recoverKeys)) {
             return true;
         }
-        if (gone.isPresent()) {
+        if (gone.isPresent() && isBlamed(gone.get(), problems)) {
             // The runbooks "A lost node" and "A stuck membership change".
             Admin.Reply reply =
                     admin.run(cluster.anyServing(), "remove-node supersede name=" + gone.get(), COMMAND_TIMEOUT);
@@ -240,8 +240,18 @@ public final class Recovery {
         return false;
     }
 
+    /** Whether a problem names the node, or the change in progress waits for it. */
+    private boolean isBlamed(Machine node, List<Problem> problems) {
+        return problems.stream().anyMatch(problem -> problem.text().contains(node.name()))
+                || (cluster.topology().filter(Topology::isChanging).isPresent()
+                        && admin.call(cluster.anyServing(), "topology")
+                                .message()
+                                .contains(node.name()));
+    }
+
     /** A group that was added just before the cluster was lost has no backup. The checks notice any other loss. */
     private boolean recoverKeys(Problem problem) {
+        history.acceptLoss();
         Matcher database = UNSERVED.matcher(problem.text());
         return database.find()
                 && admin.call(cluster.anyServing(), "recover-keys accept-loss name=" + database.group(1))

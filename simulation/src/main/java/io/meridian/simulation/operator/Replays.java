@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The runbook "Replay the lost writes". It decides against every write that is held back. */
@@ -45,19 +46,23 @@ public final class Replays {
 
     /** Replays in a cluster that has recovered, and exports the kept replicas. */
     public LostWrites replayAll() {
-        boolean isComplete = false;
+        List<Admin.Reply> replies = replay();
         // Writes that were pending behind those of another folder follow in the second round.
-        for (int round = 0; round < 2 && !isComplete; round++) {
-            isComplete = replay().stream().allMatch(Admin.Reply::isDone);
+        if (!replies.stream().allMatch(Admin.Reply::isDone)) {
+            replies = replay();
         }
         for (Machine node : cluster.serving()) {
             for (Path folder : LostWrites.foldersOf(node)) {
                 if (folder.getName(folder.getNameCount() - 2).toString().equals("kept")) {
                     var _ = admin.run(node, "replay-lost folder=" + folder.getFileName(), PATIENCE);
-                    isComplete = false;
                 }
             }
         }
-        return LostWrites.read(cluster.machines(), isComplete);
+        Set<String> held = replies.stream()
+                .flatMap(reply -> reply.rows().stream())
+                .filter(row -> row.path("held").asLong() > 0)
+                .map(row -> row.path("database").asText())
+                .collect(Collectors.toSet());
+        return LostWrites.read(cluster.machines(), held);
     }
 }

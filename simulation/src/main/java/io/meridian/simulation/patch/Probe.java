@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 public enum Probe {
     ENTRY_APPLIED("io/meridian/store/state/AppliedState", "apply"),
     STATE_REPLACED("io/meridian/store/state/AppliedState", "replace"),
+    RESTORE_ADVANCED("io/meridian/engine/part/RestoreLocks", "put"),
     LOG_FROZEN("io/meridian/store/membership/Members", "freezeLog"),
     REPAIRING("io/meridian/store/segment/repair/ReplicaRepair", "beforeChunk"),
     ELECTED("io/meridian/store/raft/Applier", "onLeaderStart"),

@@ -80,6 +80,22 @@ public enum Action {
                         .contains(this);
     }
 
+    /** Whether it is an operation on one existing database. */
+    public boolean isOnDatabase() {
+        return List.of(
+                        MOVE,
+                        PLACE_PREFIX,
+                        CANCEL_MOVE,
+                        RELOCATE,
+                        BACK_UP_DATABASE,
+                        RESTORE_DATABASE,
+                        SLEEP,
+                        ROTATE,
+                        REVOKE_USER,
+                        DELETE)
+                .contains(this);
+    }
+
     /** Whether the cluster refuses it while another such operation is in progress. */
     public boolean isExclusive() {
         return kind == Kind.TOPOLOGY_CHANGE;

@@ -10,6 +10,10 @@ public record Pair(Action first, Action second) {
     public static final List<Pair> ALL = Action.operations().stream()
             .flatMap(first -> Stream.of(Action.values())
                     .filter(second -> second.compareTo(first) > 0)
+                    // Only these operations make nodes fetch segments.
+                    .filter(second -> second != Action.STALLED_REPAIR
+                            || List.of(Action.MOVE, Action.RELOCATE, Action.FAILOVER)
+                                    .contains(first))
                     .map(second -> new Pair(first, second)))
             .toList();
 

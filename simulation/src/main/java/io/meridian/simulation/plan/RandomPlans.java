@@ -173,7 +173,15 @@ public final class RandomPlans {
     }
 
     private Plan planOf(List<Action> all) {
-        return new Plan(seed, shapeFor(all), random.nextInt(10_000), clientsFor(all), random.nextBoolean(), steps);
+        Shape shape = shapeFor(all);
+        int spare = shape.nodes().indexOf(3);
+        boolean leavesNodeBroken = spare >= 0 && !all.contains(Action.RESTORE_CLUSTER) && random.nextBoolean();
+        if (leavesNodeBroken) {
+            // The regions before it have one node each, and the choice is the number of the machine.
+            steps.add(new Step(
+                    Trigger.AT_ONCE, upTo(5_000), Action.CRASH, Target.ANY, 0, spare + random.nextInt(3), 300));
+        }
+        return new Plan(seed, shape, random.nextInt(10_000), clientsFor(all), leavesNodeBroken, steps);
     }
 
     private List<Action> interruptedOperation() {

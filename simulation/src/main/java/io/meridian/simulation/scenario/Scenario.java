@@ -127,14 +127,16 @@ final class Scenario {
         steps.prepare();
         workload.start(databases, plan.clients());
         scheduler.spawn(scheduler.harness(), "topology", this::watchTopology);
-        scheduler.sleep(1_000);
+        scheduler.sleep(400);
+        history.markReplicated();
+        scheduler.sleep(600);
         steps.run();
         scheduler.sleep(500);
         workload.stop();
 
         timeline.add("the steps have ended");
         recovery.awaitHealth();
-        LostWrites lostWrites = new LostWrites("", true);
+        LostWrites lostWrites = LostWrites.NONE;
         if (history.hasFailover()) {
             // Before the replay, which repeats a lost revocation.
             owner.requirePromises();
@@ -188,6 +190,14 @@ final class Scenario {
             current.get().requireAll(lostWrites);
             current.get().requireConsistency(contents.reads());
         }
+        // A failover may forget a new database, but not its writes.
+        databases.stream()
+                .filter(owner::hasDisappeared)
+                .forEach(database -> new WriteCheck(
+                                history,
+                                database,
+                                List.copyOf(workload.receiver().received()))
+                        .requireAll(lostWrites));
         recovery.verify();
     }
 

@@ -102,6 +102,10 @@ final class ClusterBackupSteps {
         return rehearsal.state() == Outcome.State.DONE ? Effect.DONE : Effect.NONE;
     }
 
+    private static long nanosOf(Instant time) {
+        return Duration.between(ThreadHooks.START, time).toNanos();
+    }
+
     private static Instant pointSince(Backup base, long lostNanos, Attempt attempt) {
         long ago = (long) (Math.pow(attempt.random().nextDouble(), 2) * (lostNanos - base.doneNanos()));
         return ThreadHooks.START.plusMillis(TimeUnit.NANOSECONDS.toMillis(lostNanos - ago));
@@ -117,9 +121,8 @@ final class ClusterBackupSteps {
     }
 
     private void replace(Backup base, Optional<Instant> time, long lostNanos, Attempt attempt) {
-        OptionalLong point = time.stream()
-                .mapToLong(at -> Duration.between(ThreadHooks.START, at).toNanos())
-                .findFirst();
+        OptionalLong point =
+                time.stream().mapToLong(ClusterBackupSteps::nanosOf).findFirst();
         Map<String, Instant> otherTimes = new HashMap<>();
         Machine first = cluster.machinesOf(attempt.target().region()).getFirst();
         Instant other = pointSince(base, Math.max(base.doneNanos(), lostNanos - SLACK_NANOS / 2), attempt);
@@ -128,16 +131,19 @@ final class ClusterBackupSteps {
                 && restoreOn(first, base, Optional.of(other), true).state() == Outcome.State.DONE) {
             otherTimes.put(first.region(), other);
         }
-        // The old disks have the only copies of lost writes, and a wrong clock makes the point unknown.
-        boolean isExact = otherTimes.isEmpty()
-                && !history.hasFailover()
-                && (time.isEmpty() || !activities.hasHappened(Action.CLOCK_SKEW));
-        long keepsUntil = Math.min(base.requestedNanos(), point.orElse(Long.MAX_VALUE) - SLACK_NANOS);
+        boolean isUneven = !otherTimes.isEmpty() || history.hasFailover();
+        long earliest = Math.min(point.orElse(Long.MAX_VALUE), otherTimes.isEmpty() ? Long.MAX_VALUE : nanosOf(other));
+        boolean isPointUnknown = earliest != Long.MAX_VALUE && activities.hasHappened(Action.CLOCK_SKEW);
+        // The old disks have the only copies of lost writes.
+        long keepsUntil = Math.min(Math.min(base.requestedNanos(), earliest - SLACK_NANOS), history.intactUntilNanos());
         Restore restore = new Restore(
                 _ -> true,
-                isExact ? keepsUntil : 0,
-                isExact ? point.orElse(lostNanos) + SLACK_NANOS : lostNanos,
+                isPointUnknown ? 0 : keepsUntil,
+                isUneven || isPointUnknown ? lostNanos : point.orElse(lostNanos) + SLACK_NANOS,
                 lostNanos);
+        if (isUneven) {
+            restore.markUneven();
+        }
         history.addClusterRestore(restore);
         cluster.machines().forEach(machine -> machine.disk().wipe());
         for (Machine machine : cluster.initialMachines()) {
@@ -150,7 +156,8 @@ final class ClusterBackupSteps {
                 throw Invariant.RESTORES.violated("the dry run has passed, but " + machine + " says " + outcome.text());
             }
         }
-        restore.completed(scheduler.nowNanos());
+        restore.applied(scheduler.nowNanos());
+        restore.setCertain(true);
         if (attempt.random().nextInt(3) != 0) {
             String late = attempt.oneOf(cluster.regions());
             cluster.timeline().add("the operator starts region " + late + " later");

@@ -157,7 +157,7 @@ final class DatabaseSteps {
             Http.Response response = owner.send(
                     attempt.node(), "POST", "restore-backup/" + database.uuid(), Map.of("backup_id", backup.id()));
             if (isFinished(response) && wasUndivided && history.failovers() == failovers) {
-                restore.completed(scheduler.nowNanos());
+                restore.setCertain(true);
             } else if (response.outcome() == Outcome.FAIL) {
                 history.remove(restore);
             }

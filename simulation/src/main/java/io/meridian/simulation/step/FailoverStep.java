@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class FailoverStep {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int DRY_RUNS_MAX = 10;
+    private static final int PARTIAL_RETURN_MILLIS_MAX = 8_000;
 
     /** A failover waits three seconds for the reports of the lost nodes, and then takes about one more. */
     private static final int EARLY_RETURN_MILLIS_MAX = 4_000;
@@ -58,6 +59,7 @@ final class FailoverStep {
         if (home.isEmpty() || !scheduler.await(() -> lostNode.isEmpty(), Duration.ofMinutes(2))) {
             return Effect.NONE;
         }
+        attempt.activity().beginNow();
         lostNode = Optional.of(attempt.target());
 
         CompletableFuture<String> returned = new CompletableFuture<>();
@@ -76,6 +78,17 @@ final class FailoverStep {
             }
         });
         scheduler.sleep(attempt.step().millis() / 2);
+        if (!returned.isDone()
+                && cluster.regions().size() > 2
+                && attempt.random().nextBoolean()) {
+            String last = attempt.anyOf(cluster.regions().stream().filter(region -> !region.equals(lost)))
+                    .orElseThrow();
+            Runnable reconnect = faults.separate(lost, last);
+            returned.complete("without its links to " + last);
+            scheduler.sleep(attempt.random().nextInt(PARTIAL_RETURN_MILLIS_MAX));
+            cluster.timeline().add("region " + lost + " reaches " + last + " again");
+            reconnect.run();
+        }
         returned.complete("after the operator has finished");
         lostNode = Optional.empty();
         // Lets a replay that follows find the lost writes.

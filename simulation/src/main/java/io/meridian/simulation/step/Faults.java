@@ -156,8 +156,10 @@ final class Faults {
 
     Effect stallRepairs(Attempt attempt, ReplicaWatch replicas) {
         announce(attempt, "all repairs of segments stall");
+        int before = replicas.repairedChunks();
         replicas.stallRepairs(Duration.ofMillis(attempt.step().millis()));
-        return lastUntil(attempt, () -> {});
+        var _ = lastUntil(attempt, () -> {});
+        return replicas.repairedChunks() > before ? Effect.DONE : Effect.NONE;
     }
 
     Effect failBackupTarget(Attempt attempt) {
@@ -168,7 +170,9 @@ final class Faults {
         if (losesFiles) {
             target.loseDatabaseBackups();
         }
-        return lastUntil(attempt, target::endOutage);
+        int before = target.errors();
+        var _ = lastUntil(attempt, target::endOutage);
+        return target.errors() > before ? Effect.DONE : Effect.NONE;
     }
 
     /** The database wakes when its clients return, at the end of the step. */
@@ -229,7 +233,12 @@ final class Faults {
             return lastUntil(attempt, isolate(host -> host.region().equals(region)));
         }
         announce(attempt, "regions " + region + " and " + other + " cannot reach each other", region, other);
-        return lastUntil(attempt, add(LinkFault.cut(between(region, other).or(between(other, region)))));
+        return lastUntil(attempt, separate(region, other));
+    }
+
+    /** Cuts the links between two regions. */
+    Runnable separate(String region, String other) {
+        return add(LinkFault.cut(between(region, other).or(between(other, region))));
     }
 
     private static BiPredicate<Host, Host> between(String source, String destination) {

@@ -158,11 +158,12 @@ public final class Steps {
                 scheduler.sleep(RETRY_MILLIS);
             }
             SplittableRandom random = new SplittableRandom(step.choice());
-            Activities.Activity activity = activities.begin(action);
+            Activities.Activity activity = activities.begin(action, database);
             Machine target = targetOf(step, database, triggeredAt);
             Machine node = step.target() == Target.LOST_REGION && target.isServing() ? target : cluster.anyServing();
             effect = perform(new Attempt(step, target, node, database, random, activity));
             activity.end(effect);
+            cluster.timeline().add("step " + (plan.steps().indexOf(step) + 1) + ", " + action + ": " + effect);
         }
     }
 

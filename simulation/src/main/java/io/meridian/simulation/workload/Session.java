@@ -19,6 +19,7 @@ import io.meridian.simulation.plan.Clients;
 import io.meridian.simulation.runtime.Scheduler;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -32,6 +33,7 @@ final class Session implements AutoCloseable {
     private final RespClient client;
     private final int number;
     private final Level level;
+    private final List<String> written = new ArrayList<>();
     private Answer last = Answer.NIL;
 
     /** Whether the session is set up and outside a transaction. */
@@ -75,8 +77,8 @@ final class Session implements AutoCloseable {
         };
     }
 
-    /** Appends a new value to a list, and returns it. */
-    String append(String key, boolean isScript) {
+    /** Appends a new value to a list. */
+    void append(String key, boolean isScript) {
         String value = history.nextValue();
         Recorder.Pending pending = begin(new Call.Append(value), key, Level.LINEARIZABLE);
         if (isScript) {
@@ -85,7 +87,6 @@ final class Session implements AutoCloseable {
             write(Clients.KEYS, key, value, "RPUSH", key, value);
         }
         var _ = complete(pending, length -> new Result.Count((Long) length));
-        return value;
     }
 
     /** Appends a new value in a script that then exceeds its memory, and must be rolled back. */
@@ -134,6 +135,7 @@ final class Session implements AutoCloseable {
     }
 
     private void record(Clients kind, String key, String value, long callNanos) {
+        written.add(value);
         history.add(new Write(
                 database,
                 kind,
@@ -146,11 +148,11 @@ final class Session implements AutoCloseable {
                 lastError()));
     }
 
-    /** Waits until all other regions have the value, which this session has just written. */
-    void confirm(String value, int otherRegions) {
-        if (call("WAITAOF", "1", Integer.toString(otherRegions), "500") instanceof Answer.Value(List<?> counts)
+    /** Waits until all other regions have the writes of this session. */
+    void confirm(int otherRegions) {
+        if (call("WAITAOF", "1", Integer.toString(otherRegions), "1500") instanceof Answer.Value(List<?> counts)
                 && counts.getLast().equals((long) otherRegions)) {
-            history.confirm(value);
+            written.forEach(history::confirm);
         }
     }
 

@@ -121,17 +121,21 @@ public final class Workload {
                 session.appendToAll(Database.KEYS.stream()
                         .filter(name -> !name.startsWith(Database.PREFIX))
                         .toList());
-            default -> maybeConfirm(session, session.append(key, random.nextInt(5) == 0));
+            default -> {
+                session.append(key, random.nextInt(5) == 0);
+                maybeConfirm(session);
+            }
         }
     }
 
     private void produce(Session session) {
-        maybeConfirm(session, session.produce());
+        var _ = session.produce();
+        maybeConfirm(session);
     }
 
-    private void maybeConfirm(Session session, String value) {
-        if (session.isHealthy() && random.nextInt(5) == 0) {
-            session.confirm(value, cluster.regions().size() - 1);
+    private void maybeConfirm(Session session) {
+        if (session.isHealthy() && random.nextInt(8) == 0) {
+            session.confirm(cluster.regions().size() - 1);
         }
     }
 

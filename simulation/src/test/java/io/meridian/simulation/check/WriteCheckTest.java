@@ -11,10 +11,11 @@ import io.meridian.simulation.plan.Clients;
 import io.meridian.simulation.runtime.Scheduler;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class WriteCheckTest {
-    private static final LostWrites NONE = new LostWrites("", true);
+    private static final LostWrites NONE = LostWrites.NONE;
 
     private final Database database = Database.all().getFirst();
     private final History history = new History(new Scheduler(0));
@@ -50,13 +51,29 @@ class WriteCheckTest {
     @Test
     void aFailoverMayLoseAWriteOnlyIntoAFileThatHasNotBeenReplayed() {
         write("a", 10, Outcome.OK);
-        assertThat(violatedBy(new LostWrites("a", false))).contains(Invariant.ACKNOWLEDGED_WRITES);
+        assertThat(violatedBy(new LostWrites("a", "", Set.of("shop")))).contains(Invariant.ACKNOWLEDGED_WRITES);
 
         history.beginFailover();
 
-        assertThat(violatedBy(new LostWrites("a", false))).isEmpty();
-        assertThat(violatedBy(new LostWrites("", false))).contains(Invariant.ACKNOWLEDGED_WRITES);
-        assertThat(violatedBy(new LostWrites("a", true))).contains(Invariant.ACKNOWLEDGED_WRITES);
+        assertThat(violatedBy(new LostWrites("a", "", Set.of("shop")))).isEmpty();
+        assertThat(violatedBy(new LostWrites("", "", Set.of("shop")))).contains(Invariant.ACKNOWLEDGED_WRITES);
+        assertThat(violatedBy(new LostWrites("a", "", Set.of("blog")))).contains(Invariant.ACKNOWLEDGED_WRITES);
+        assertThat(violatedBy(new LostWrites("", "a", Set.of()))).isEmpty();
+    }
+
+    @Test
+    void aRestoreExcusesOnlyTheWritesBeforeItWasAppliedEvenAfterAFailover() {
+        write("undone", 210, Outcome.OK);
+        write("new", 410, Outcome.OK);
+        Restore restore = new Restore(_ -> true, 100, 200, 300);
+        history.add(restore);
+        assertThat(violatedBy(NONE, "new")).contains(Invariant.RESTORES);
+
+        restore.applied(400);
+        history.beginFailover();
+
+        assertThat(violatedBy(NONE, "new")).isEmpty();
+        assertThat(violatedBy(NONE)).contains(Invariant.RESTORES);
     }
 
     @Test
@@ -65,10 +82,10 @@ class WriteCheckTest {
         history.confirm("a");
 
         history.beginFailover();
-        assertThat(violatedBy(new LostWrites("a", false))).contains(Invariant.CONFIRMED_WRITES);
+        assertThat(violatedBy(new LostWrites("a", "", Set.of("shop")))).contains(Invariant.CONFIRMED_WRITES);
 
         history.beginFailover();
-        assertThat(violatedBy(new LostWrites("a", false))).isEmpty();
+        assertThat(violatedBy(new LostWrites("a", "", Set.of("shop")))).isEmpty();
     }
 
     @Test
@@ -79,7 +96,8 @@ class WriteCheckTest {
         write("later", 210, Outcome.OK);
         write("new", 410, Outcome.OK);
         Restore restore = new Restore(_ -> true, 100, 200, 300);
-        restore.completed(400);
+        restore.applied(400);
+        restore.setCertain(true);
         history.add(restore);
 
         assertThat(violatedBy(NONE, "before", "new")).isEmpty();
