@@ -167,6 +167,9 @@ class NonBlockingNode extends NodeImpl {
         try (Held _ = hold(readLock)) {
             if (getNodeState() == State.STATE_FOLLOWER && ELECTION_TIMER.get(this) instanceof RepeatedTimer timer) {
                 timer.start();
+                // JRaft gives a sole voter an endless lease, and renews it even as that voter steps down because the
+                // second one, which it was adding, is silent. It would never start an election.
+                LEADER_HEARD_MILLIS.compareAndSet(this, Long.MAX_VALUE, Utils.monotonicMs());
                 watchSilence();
             }
         }
