@@ -125,14 +125,14 @@ public final class InternalProposer {
         long startNanos = context.nanos();
         beginBatch();
         boolean mayBeApplied = false;
-        long sentEpoch = 0;
+        long epoch = route.epoch();
         while (true) {
             Attempt answer = new Attempt(route);
-            if (mayBeApplied && answer.epoch() != sentEpoch) {
-                // The old voters may have the batch among their lost writes.
-                throw new TimeoutException("group " + group + " has failed over before its leader answered");
+            if (answer.epoch() != epoch) {
+                // The old voters may have the batch among their lost writes, and the caller's checks are outdated.
+                String message = "group " + group + " has failed over before its leader answered";
+                throw mayBeApplied ? new TimeoutException(message) : new NotAppliedException(message);
             }
-            sentEpoch = answer.epoch();
             CommandBatch batch = new CommandBatch(origin, sequence);
             writes.accept(batch);
             answer.send(peers, batch, ++attempt);

@@ -67,6 +67,18 @@ class ResendAfterFailoverTest extends RemoteLeaderFixture {
                 .hasMessageContaining("has failed over");
     }
 
+    @Test
+    void theNodesOwnWriteFailsIfTheOldLeaderHasRefusedIt() {
+        acceptsWrites = false;
+        writeOutcome = Outcome.NOT_APPLIED;
+        time.after(1, () -> failOver(EPOCH));
+        InternalProposer proposer = router.newProposer();
+
+        assertThatThrownBy(() -> proposer.run("us/0", 0, Args.of("INCR", "n")))
+                .isNotExactlyInstanceOf(TimeoutException.class)
+                .hasMessageContaining("has failed over");
+    }
+
     private void failAfterFailover(Outcome outcome) {
         assertThat(send("INCR n")).isTrue();
         time.settle();
