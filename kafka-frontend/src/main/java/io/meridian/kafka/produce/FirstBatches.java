@@ -45,7 +45,8 @@ final class FirstBatches {
         }
     }
 
-    private record Hold(int epoch, int refusals) {}
+    /** @param olderRefusals those of earlier epochs, which are bounded too, so that a fenced producer learns of that */
+    private record Hold(int epoch, int refusals, int olderRefusals) {}
 
     /** Returns false if the batch must be refused. It may wait for the outcome of the first one. */
     boolean admit(Position batch) {
@@ -62,6 +63,10 @@ final class FirstBatches {
             return true;
         }
         if (batch.epoch < hold.epoch) {
+            if (hold.olderRefusals == Producer.RECENT_MAX) {
+                return true;
+            }
+            holds.put(batch.key, new Hold(hold.epoch, hold.refusals, hold.olderRefusals + 1));
             return false;
         }
         if (batch.isFirst()) {
@@ -72,7 +77,7 @@ final class FirstBatches {
         if (refusals == FOLLOWERS_MAX) {
             return true;
         }
-        holds.put(batch.key, new Hold(batch.epoch, refusals + 1));
+        holds.put(batch.key, new Hold(batch.epoch, refusals + 1, hold.olderRefusals));
         return false;
     }
 
@@ -87,7 +92,7 @@ final class FirstBatches {
     synchronized void failed(Position batch) {
         Hold hold = holds.get(batch.key);
         if (batch.isFirst() && (hold == null || hold.epoch <= batch.epoch)) {
-            holds.putLast(batch.key, new Hold(batch.epoch, 0));
+            holds.putLast(batch.key, new Hold(batch.epoch, 0, 0));
             if (holds.size() > HOLDS_MAX) {
                 var _ = holds.pollFirstEntry();
             }

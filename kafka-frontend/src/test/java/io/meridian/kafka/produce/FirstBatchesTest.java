@@ -52,6 +52,7 @@ class FirstBatchesTest {
         for (int sequence = 0; sequence < 5; sequence++) {
             assertThat(batches.admit(at(0, sequence))).isFalse();
         }
+        assertThat(batches.admit(at(0, 0))).as("the partition may fence it").isTrue();
         assertThat(batches.admit(at(1, 1))).isFalse();
     }
 
