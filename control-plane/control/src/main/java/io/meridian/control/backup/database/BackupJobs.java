@@ -84,6 +84,7 @@ final class BackupJobs implements AutoCloseable {
 
     private void startWork(int database, BackupListRecord list, Layout layout) {
         BackupLists.in(list, BackupRecord.State.PENDING)
+                .filter(backup -> !context.isFailedOver(backup))
                 .forEach(backup -> layout.groups().stream()
                         .filter(group -> PartWriter.lacksPart(backup, layout, group))
                         .filter(group -> !context.groups().topology().holdsSource(database, group))
@@ -144,10 +145,13 @@ final class BackupJobs implements AutoCloseable {
                 startCleanup("the deletion of " + name, _ -> deleteFiles(database, backup));
             } else if (backup.getState() == BackupRecord.State.PENDING
                     && leadsMetadata
-                    && context.clock().wallMillis() - backup.getCreatedMillis() > PENDING_MILLIS_MAX) {
-                String error = "the leaders of the database's groups did not finish it in time";
+                    && (context.isFailedOver(backup)
+                            || context.clock().wallMillis() - backup.getCreatedMillis() > PENDING_MILLIS_MAX)) {
+                String error = context.isFailedOver(backup)
+                        ? BackupLists.FAILED_OVER
+                        : "the leaders of the database's groups did not finish it in time";
                 startCleanup(
-                        "the timeout of " + name,
+                        "the end of " + name,
                         _ -> context.lists().change(database, now -> BackupLists.failed(now, backup.getId(), error)));
             }
         }

@@ -114,6 +114,7 @@ final class DailyBackups {
 
     private static boolean hasBackupOf(BackupListRecord list, LocalDate day) {
         return list.getBackupsList().stream()
+                .filter(backup -> !backup.getError().equals(BackupLists.FAILED_OVER))
                 .anyMatch(backup -> backup.getIsDaily() && backup.getName().equals(nameOf(day)));
     }
 

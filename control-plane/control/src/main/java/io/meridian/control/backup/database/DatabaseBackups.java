@@ -171,6 +171,12 @@ public final class DatabaseBackups implements AutoCloseable {
                             .setName(name)
                             .setRequestedOn(context.storage().node()));
             check.run(record, next.getBackupsList().getLast(), batch);
+            if (!requestId.isEmpty()
+                    && context.groups().topology().metadataEpoch() != 0
+                    && hasFiles(next.getBackupsList().getLast())) {
+                // The request repeats one that only the lost region knew.
+                next = BackupLists.failed(next, id, BackupLists.FAILED_OVER);
+            }
             BackupLists.write(batch, record.getId(), next);
         });
         return id;

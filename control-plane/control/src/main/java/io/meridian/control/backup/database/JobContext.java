@@ -36,6 +36,12 @@ record JobContext(
                 .map(record -> groups.layoutOf(Database.of(record)));
     }
 
+    /** Whether the metadata group has been failed over since a backup was requested. */
+    boolean isFailedOver(BackupRecord backup) {
+        return backup.hasMetadataEpoch()
+                && backup.getMetadataEpoch() != groups.topology().metadataEpoch();
+    }
+
     LockCalls calls(String group, int database) {
         return new LockCalls(groups, group, database);
     }

@@ -63,10 +63,7 @@ final class PartWriter {
         if (!backup.getCluster().equals(storage.cluster())) {
             throw JobException.permanent("the cluster was restored before the backup was complete");
         }
-        if (backup.hasMetadataEpoch()
-                && backup.getMetadataEpoch() != context.groups().topology().metadataEpoch()) {
-            throw JobException.permanent(BackupLists.FAILED_OVER);
-        }
+
         storage.mark();
         if (!backup.getRequestedOn().isEmpty()) {
             storage.requireSharedWith(backup, backup.getRequestedOn());
@@ -181,8 +178,9 @@ final class PartWriter {
     /** Adds the part, and drops those of an earlier layout: together they might lack keys that have moved. */
     private BackupListRecord withPart(BackupListRecord list, Layout layout, BackupPartRecord part, String warning) {
         BackupRecord now = BackupLists.find(list, backup.getId())
-                .filter(found ->
-                        found.getState() == BackupRecord.State.PENDING && lacksPart(found, layout, part.getGroup()))
+                .filter(found -> found.getState() == BackupRecord.State.PENDING
+                        && !context.isFailedOver(found)
+                        && lacksPart(found, layout, part.getGroup()))
                 .orElse(null);
         if (now == null) {
             return list;
