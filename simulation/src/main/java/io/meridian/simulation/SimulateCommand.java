@@ -12,6 +12,7 @@ import io.meridian.simulation.plan.Pair;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.RandomPlans;
 import io.meridian.simulation.scenario.Report;
+import io.meridian.simulation.step.Steps;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -57,7 +59,10 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Runs the plan of this seed, or begins a campaign with it.")
     private @Nullable Long seed;
 
-    @Option(names = "--plan", paramLabel = "FILE", description = "Runs a saved plan; with --seed, on another schedule.")
+    @Option(
+            names = "--plan",
+            paramLabel = "FILE",
+            description = "Runs a saved plan; with --seed, on another schedule; in a campaign, on many.")
     private @Nullable Path planFile;
 
     @Option(names = "--minutes", paramLabel = "N", description = "Runs a campaign for this long.")
@@ -130,7 +135,7 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         boolean isCampaign = minutes != null || scenarios != null;
-        if (isCampaign ? planFile != null : planFile == null && seed == null) {
+        if (!isCampaign && planFile == null && seed == null) {
             throw new ParameterException(
                     spec.commandLine(),
                     "give --seed or --plan for one scenario, or --minutes or --scenarios for a campaign");
@@ -189,6 +194,9 @@ public final class SimulateCommand implements Callable<Integer> {
                     report.steps(),
                     report.acknowledgedWrites(),
                     report.hash()));
+            report.timeline().stream()
+                    .filter(line -> line.endsWith(Steps.MISSED))
+                    .forEach(this::print);
             if (!report.hasPassed()) {
                 explain(new Failure(plan, report), Boolean.TRUE.equals(shrinks), worker);
                 return VIOLATED;
@@ -196,28 +204,34 @@ public final class SimulateCommand implements Callable<Integer> {
             Path folder = Files.createDirectories(folderOf(plan));
             Files.writeString(folder.resolve("plan.json"), plan.text());
             Files.write(folder.resolve("timeline.txt"), report.timeline());
-            print("passed, with the overlaps " + report.overlaps() + "\nThe plan and the timeline are in " + folder);
+            print("passed; the pairs that overlapped: " + (report.overlaps().isEmpty() ? "none" : report.overlaps())
+                    + "\nThe plan and the timeline are in " + folder);
             return CommandLine.ExitCode.OK;
         }
     }
 
     private int runCampaign(Worker.Build build) throws IOException, InterruptedException {
+        LongFunction<Plan> plans = planFile == null ? RandomPlans::of : plan()::withSeed;
         long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
-        print("running a campaign from seed " + first + " on " + workers + " workers");
+        print("running a campaign from seed " + first + " on " + workers + " workers; each failure is saved at once in "
+                + out);
         Campaign campaign = new Campaign(
                 new Campaign.Settings(
                         first,
                         scenarios != null ? scenarios : Integer.MAX_VALUE,
                         minutes != null ? Duration.ofMillis((long) (minutes * 60_000)) : Duration.ofDays(365),
-                        failuresMax),
+                        failuresMax,
+                        plans),
                 this::print,
                 this::save);
         List<Worker> pool =
                 Stream.generate(() -> new Worker(build)).limit(workers).toList();
         try {
             List<Failure> failures = campaign.run(pool);
-            print("scenarios in which both were in effect at once:\n"
-                    + campaign.coverage().table());
+            if (planFile == null) {
+                print("scenarios in which both were in effect at once:\n"
+                        + campaign.coverage().table());
+            }
             for (Failure failure : failures) {
                 explain(failure, shrinks != null ? shrinks : failure.equals(failures.getFirst()), pool.getFirst());
             }
@@ -229,8 +243,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int judge(Coverage coverage) {
         List<Pair> missing = coverage.missing();
-        if (missing.isEmpty()) {
-            print("passed, and covered all pairs");
+        if (missing.isEmpty() || planFile != null) {
+            print(planFile == null ? "passed, and covered all pairs" : "passed");
             return CommandLine.ExitCode.OK;
         }
         print("no invariant was violated, but " + missing.size() + " pairs never overlapped, such as "

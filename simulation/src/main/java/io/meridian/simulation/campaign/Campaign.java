@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /** Runs the random plans of increasing seeds on several workers. */
 public final class Campaign {
@@ -49,8 +50,10 @@ public final class Campaign {
      * A campaign ends at the first of its limits.
      *
      * @param failuresMax how many scenarios may fail before it ends
+     * @param plans gives the plan of a seed
      */
-    public record Settings(long firstSeed, int scenariosMax, Duration time, int failuresMax) {}
+    public record Settings(
+            long firstSeed, int scenariosMax, Duration time, int failuresMax, LongFunction<Plan> plans) {}
 
     /** @param hash that of its first run, if it is a repetition */
     private record Job(Plan plan, OptionalLong hash) {}
@@ -97,20 +100,20 @@ public final class Campaign {
         }
         return started == settings.scenariosMax()
                 ? Optional.empty()
-                : Optional.of(new Job(RandomPlans.of(nextSeed()), OptionalLong.empty()));
+                : Optional.of(new Job(settings.plans().apply(nextSeed()), OptionalLong.empty()));
     }
 
     /**
-     * Alternates between odd and even seeds. It skips an even one whose pair has overlapped, unless so few are missing
-     * that they would take half of all scenarios.
+     * Takes two odd seeds, then an even one. It skips an even one whose pair has overlapped, unless so few are missing
+     * that they would take a third of all scenarios.
      */
     private long nextSeed() {
-        if (started++ % 2 == 0) {
+        if (++started % 3 != 0) {
             lastOdd += 2;
             return lastOdd;
         }
         List<Pair> missing = coverage.missing();
-        boolean skips = started / 2 % FEW_PAIRS < missing.size();
+        boolean skips = started / 3 % FEW_PAIRS < missing.size();
         do {
             lastEven += 2;
         } while (skips && !missing.contains(RandomPlans.pairOf(lastEven).orElseThrow()));

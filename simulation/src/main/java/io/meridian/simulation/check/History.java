@@ -134,8 +134,13 @@ public final class History {
     }
 
     /** Records that the operator continues without the keys that a restored cluster lacks. */
-    public void acceptLoss() {
-        clusterRestores.forEach(Restore::acceptLoss);
+    public void acceptLoss(String database) {
+        clusterRestores.forEach(restore -> restore.acceptLoss(database));
+    }
+
+    /** Whether a restore may have undone a replay. */
+    boolean wasRestoredAfterFailover(Database database) {
+        return restoresOf(database).stream().anyMatch(restore -> restore.wasAppliedAfter(firstFailoverNanos));
     }
 
     public void remove(Restore refused) {

@@ -22,6 +22,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -67,6 +68,8 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final Map<Integer, Long> unservedSinceNanos = new HashMap<>();
     // The threads whose current entry completes a database's restore.
     private final Set<Thread> restoring = new HashSet<>();
+    private final List<Long> moveStepsNanos = new ArrayList<>();
+    private Optional<String> lastSource = Optional.empty();
     private boolean allowsLongSwitches;
     private int repairedChunks;
     private long repairsStalledUntilNanos;
@@ -106,6 +109,16 @@ public final class ReplicaWatch implements Hooks.Observer {
     /** The node that was last elected in a group. */
     public Optional<String> leaderOf(String group) {
         return Optional.ofNullable(leaders.get(group));
+    }
+
+    /** The node at which a group last gave keys away. */
+    public Optional<String> lastSource() {
+        return lastSource;
+    }
+
+    /** The times at which a group has entered another stage of a move. */
+    public List<Long> moveStepsNanos() {
+        return List.copyOf(moveStepsNanos);
     }
 
     /** Call it before a fault that may hinder a mover or its groups. */
@@ -238,6 +251,10 @@ public final class ReplicaWatch implements Hooks.Observer {
             if (earlier.stage() != ownership.stage() || !earlier.next().equals(ownership.next())) {
                 timeline.add("group %s at index %d: database %d is %s, with %s"
                         .formatted(group, now.index(), database, ownership.stage(), describe(ownership.next())));
+                moveStepsNanos.add(scheduler.nowNanos());
+                if (ownership.stage() == Stage.LEFT) {
+                    lastSource = Optional.of(node);
+                }
                 triggerOf(earlier, ownership).ifPresent(trigger -> signals.fire(trigger, node));
                 if (history.isUnbroken() && !deletedDatabases.contains(database)) {
                     checkMove(database, earlier, ownership);

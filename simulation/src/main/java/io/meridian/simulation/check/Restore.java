@@ -2,6 +2,8 @@
 package io.meridian.simulation.check;
 
 import io.meridian.simulation.cluster.Database;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** A restore that was requested, and the writes that it may have undone. It undoes none until it has been applied. */
@@ -9,7 +11,8 @@ public final class Restore {
     private final Predicate<Database> covers;
     private final long dropsFromNanos;
     private final long requestedNanos;
-    private long keepsUntilNanos;
+    private final long keepsUntilNanos;
+    private final Set<String> abandoned = new HashSet<>();
     private long appliedNanos;
     private boolean isCertain;
     private boolean isUneven;
@@ -27,7 +30,9 @@ public final class Restore {
 
     /** Records that a group has replaced its data. That may happen again after a failover. */
     public void applied(long nanos) {
-        appliedNanos = nanos;
+        if (!isCertain) {
+            appliedNanos = nanos;
+        }
     }
 
     /** Sets whether the final state must show it: it has succeeded, and nothing has undone it. */
@@ -40,9 +45,13 @@ public final class Restore {
         isUneven = true;
     }
 
-    void acceptLoss() {
+    boolean wasAppliedAfter(long nanos) {
+        return appliedNanos > nanos;
+    }
+
+    void acceptLoss(String database) {
         if (isUneven) {
-            keepsUntilNanos = 0;
+            abandoned.add(database);
         }
     }
 
@@ -55,7 +64,9 @@ public final class Restore {
     }
 
     boolean mayUndo(Write write) {
-        return write.returnNanos() > keepsUntilNanos && write.callNanos() < appliedNanos;
+        return (write.returnNanos() > keepsUntilNanos
+                        || abandoned.contains(write.database().name()))
+                && write.callNanos() < appliedNanos;
     }
 
     boolean mustUndo(Write write) {

@@ -65,8 +65,10 @@ public final class WriteCheck {
 
     /** The acknowledged writes that are missing without a reason. */
     public List<Write> lost(LostWrites kept) {
-        // A restore may have undone an earlier replay.
-        boolean mayBeUnreplayed = kept.held().contains(database.name()) || !restores.isEmpty() || !database.exists();
+
+        boolean mayBeUnreplayed = kept.held().contains(database.name())
+                || history.wasRestoredAfterFailover(database)
+                || !database.exists();
         Predicate<String> isKept = mayBeUnreplayed ? kept::has : kept.exports()::contains;
         return missing()
                 .filter(write -> !history.hasFailover() || !isKept.test(write.value()))
@@ -172,7 +174,10 @@ public final class WriteCheck {
             throw invariant.violated(all.stream()
                     .limit(EXAMPLES)
                     .map(Write::toString)
-                    .collect(Collectors.joining("\n  ", all.size() + " writes " + what + ":\n  ", "")));
+                    .collect(Collectors.joining(
+                            "\n  ",
+                            all.size() + " writes " + what + ":\n  ",
+                            all.size() > EXAMPLES ? "\n  and others" : "")));
         }
     }
 }

@@ -39,10 +39,12 @@ public final class Timeline implements AutoCloseable {
         appender.start();
         root.detachAndStopAllAppenders();
         root.addAppender(appender);
+        Level level = Level.toLevel(System.getProperty("simulation.log"), Level.INFO);
         root.setLevel(Level.WARN);
         root.getLoggerContext()
-                .getLogger("io.meridian")
-                .setLevel(Level.toLevel(System.getProperty("simulation.log"), Level.INFO));
+                .getLogger("com.alipay.sofa.jraft.core.NodeImpl")
+                .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.WARN : Level.INFO);
+        root.getLoggerContext().getLogger("io.meridian").setLevel(level);
     }
 
     private void add(ILoggingEvent event) {

@@ -18,6 +18,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +138,8 @@ public final class Disks implements FileHandler, AutoCloseable {
             backupTarget.requireAvailable();
             if (backupTarget.isOfDatabase(file)) {
                 triggers.accept(Trigger.BACKUP_OPENED, process.name());
+                // Lets the step begin before the node opens the next file.
+                scheduler.delay(TimeUnit.MILLISECONDS.toNanos(1));
             }
         }
         return open;

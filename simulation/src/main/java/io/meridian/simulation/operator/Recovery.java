@@ -251,11 +251,15 @@ public final class Recovery {
 
     /** A group that was added just before the cluster was lost has no backup. The checks notice any other loss. */
     private boolean recoverKeys(Problem problem) {
-        history.acceptLoss();
         Matcher database = UNSERVED.matcher(problem.text());
-        return database.find()
-                && admin.call(cluster.anyServing(), "recover-keys accept-loss name=" + database.group(1))
-                        .isDone();
+        if (!database.find()) {
+            return false;
+        }
+        Admin.Reply reply = admin.call(cluster.anyServing(), "recover-keys accept-loss name=" + database.group(1));
+        if (!reply.isRefused()) {
+            history.acceptLoss(database.group(1));
+        }
+        return reply.isDone();
     }
 
     /** "If a group gets no leader, start over with --group and --supersede." */

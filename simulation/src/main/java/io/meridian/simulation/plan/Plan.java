@@ -3,6 +3,7 @@ package io.meridian.simulation.plan;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,8 +71,22 @@ public record Plan(
             return Optional.ofNullable(JSON.readValue(json, Plan.class))
                     .orElseThrow(() -> new IllegalArgumentException("it is empty"));
         } catch (JsonProcessingException invalid) {
-            throw new IllegalArgumentException(invalid.getOriginalMessage(), invalid);
+            throw new IllegalArgumentException(describe(invalid), invalid);
         }
+    }
+
+    private static String describe(JsonProcessingException invalid) {
+        String line = invalid.getLocation() == null
+                ? ""
+                : "line " + invalid.getLocation().getLineNr();
+        String path = invalid instanceof JsonMappingException mapping
+                ? mapping.getPath().stream()
+                        .map(part ->
+                                part.getFieldName() == null ? " #" + (part.getIndex() + 1) : ", " + part.getFieldName())
+                        .collect(Collectors.joining())
+                : "";
+        return line + path + ": "
+                + invalid.getOriginalMessage().replaceFirst("Missing creator property ('\\w+').*", "$1 is missing");
     }
 
     /** JSON with one step on each line. */

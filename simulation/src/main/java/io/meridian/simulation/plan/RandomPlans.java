@@ -21,6 +21,9 @@ public final class RandomPlans {
     private static final List<List<Integer>> WITH_THREE_VOTERS =
             List.of(List.of(3, 1), List.of(3, 1), List.of(1, 3), List.of(3, 1, 1), List.of(1, 3, 1), List.of(3, 3));
 
+    private static final List<List<Integer>> WITH_BYSTANDER =
+            List.of(List.of(1, 1, 1), List.of(1, 1, 1), List.of(1, 1, 1), List.of(3, 1, 1));
+
     /** These have the most states, so they are drawn more often. */
     private static final List<Action> FAVOURITES = List.of(
             Action.MOVE,
@@ -44,14 +47,12 @@ public final class RandomPlans {
     private static final List<Action> INTERRUPTED = List.of(
             Action.MOVE,
             Action.MOVE,
-            Action.MOVE,
-            Action.MOVE,
             Action.PLACE_PREFIX,
-            Action.PLACE_PREFIX,
-            Action.RELOCATE,
             Action.RELOCATE,
             Action.CREATE,
             Action.DAMAGED_SLEEP_FILE,
+            Action.BACK_UP_DATABASE,
+            Action.RESTORE_DATABASE,
             Action.RESTORE_DATABASE);
 
     /** What a region that is cut off may accept, although its failover loses it. */
@@ -81,6 +82,13 @@ public final class RandomPlans {
             Action.STALLED_REPAIR,
             Action.SLOW_LINK);
 
+    private static final List<Action> LAGS_OF_MOVES = List.of(
+            Action.NODE_PARTITION,
+            Action.NODE_PARTITION,
+            Action.LAGGING_LOG,
+            Action.LAGGING_LOG,
+            Action.STALLED_REPAIR);
+
     /** No change of the topology begins during an outage, but these lags let it. */
     private static final Set<Action> QUIET_LAGS = EnumSet.of(Action.LAGGING_LOG, Action.STALLED_REPAIR);
 
@@ -107,7 +115,12 @@ public final class RandomPlans {
 
     public static Plan of(long seed) {
         RandomPlans plans = new RandomPlans(seed);
-        return Math.floorMod(seed, 8) == 5 ? plans.drawSplitBrain() : plans.draw();
+        return switch (Math.floorMod(seed, 16)) {
+            case 1, 9, 11 -> plans.drawFailoverOfMove();
+            case 3 -> plans.drawRestoreOfMove();
+            case 5, 13 -> plans.drawSplitBrain();
+            default -> plans.draw();
+        };
     }
 
     /** The pair that a seed's plan begins with; empty for an odd seed. */
@@ -172,8 +185,46 @@ public final class RandomPlans {
         return planOf(all);
     }
 
+    /** A move, a region that falls behind in one of its states, a failover after its switch, and one more step. */
+    private Plan drawFailoverOfMove() {
+        beginMove(List.of());
+        Action lag = oneOf(LAGS_OF_MOVES);
+        Trigger state = oneOf(List.of(Trigger.KEYS_ARRIVING, Trigger.SOURCE_LEFT));
+        steps.add(step(state, upTo(5), lag).at(Target.BYSTANDER).lasting(random.nextInt(5_000, 40_000)));
+        steps.add(step(Trigger.TARGET_SERVING, upTo(8_000), Action.FAILOVER)
+                .at(oneOf(List.of(Target.MOVE_SOURCE, Target.MOVE_SOURCE, Target.TRIGGER)))
+                .lasting(random.nextInt(2_000, 30_000)));
+        Action last = oneOf(random.nextBoolean() ? List.of(Action.MOVE) : Action.faults());
+        steps.add(step(Trigger.EPOCH_BEGUN, random.nextInt(8_000), last).at(Target.ANY));
+        return planOf(actions(), shapeOf(oneOf(WITH_BYSTANDER)));
+    }
+
+    /** A cluster restore soon after a move's switch, which the archives may or may not have. */
+    private Plan drawRestoreOfMove() {
+        beginMove(List.of(Action.RESTORE_CLUSTER));
+        steps.add(step(Trigger.TARGET_SERVING, random.nextInt(4_000), Action.RESTORE_CLUSTER)
+                .at(oneOf(List.of(Target.MOVE_SOURCE, Target.MOVE_SOURCE, Target.TRIGGER)))
+                .lasting(random.nextInt(2_000, 12_000)));
+        steps.add(step(Trigger.ELECTED, random.nextInt(3_000), oneOf(FAVOURITES)));
+        return planOf(actions());
+    }
+
+    private void beginMove(List<Action> later) {
+        Action move = oneOf(List.of(Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE));
+        database = move == Action.RELOCATE ? 1 : random.nextInt(2);
+        prepareFor(later);
+        steps.add(step(Trigger.IDLE, upTo(1_000), move));
+    }
+
+    private List<Action> actions() {
+        return steps.stream().map(Step::action).toList();
+    }
+
     private Plan planOf(List<Action> all) {
-        Shape shape = shapeFor(all);
+        return planOf(all, shapeFor(all));
+    }
+
+    private Plan planOf(List<Action> all, Shape shape) {
         int spare = shape.nodes().indexOf(3);
         boolean leavesNodeBroken = spare >= 0 && !all.contains(Action.RESTORE_CLUSTER) && random.nextBoolean();
         if (leavesNodeBroken) {
@@ -231,6 +282,9 @@ public final class RandomPlans {
             likely.addAll(Collections.nCopies(3, Trigger.FILE_CHANGING));
         }
         Step last = steps.getLast();
+        if (action == Action.BACKUP_OUTAGE && last.action() == Action.RESTORE_DATABASE) {
+            return Trigger.BACKUP_OPENED;
+        }
         for (Step step : steps.subList(Math.max(0, steps.size() - 2), steps.size())) {
             if (MOVES.contains(step.action())) {
                 // Only the states that are still to come.
@@ -294,10 +348,13 @@ public final class RandomPlans {
         boolean needsVoters = actions.contains(Action.LOST_DISK)
                 || actions.contains(Action.DAMAGED_SLEEP_FILE)
                 || random.nextInt(3) == 0;
-        List<Integer> nodes = oneOf(needsVoters ? WITH_THREE_VOTERS : SMALL);
+        return shapeOf(oneOf(needsVoters ? WITH_THREE_VOTERS : SMALL));
+    }
+
+    private Shape shapeOf(List<Integer> nodes) {
         return new Shape(
                 nodes,
-                nodes.getFirst() == 3 && random.nextInt(4) == 0 ? 2 : 1,
+                random.nextInt(4) == 0 ? 2 : 1,
                 oneOf(List.of(4, 30, 80, 160)),
                 oneOf(List.of(2, 5, 15, 1_800)),
                 random.nextInt(4) != 0);

@@ -32,6 +32,6 @@ public record Shape(List<Integer> nodes, int groups, int roundTripMillis, int sn
     }
 
     Shape withNodes(List<Integer> other) {
-        return new Shape(other, other.getFirst() < 3 ? 1 : groups, roundTripMillis, snapshotSeconds, retainsLog);
+        return new Shape(other, groups, roundTripMillis, snapshotSeconds, retainsLog);
     }
 }

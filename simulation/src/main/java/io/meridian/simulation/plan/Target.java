@@ -7,6 +7,8 @@ public enum Target {
     TRIGGER,
     DATABASE_LEADER,
     METADATA_LEADER,
+    /** The node at which a group last gave keys away, if one has. */
+    MOVE_SOURCE,
     /** A node of the region that a failover has lost, if there is one. An operation is then sent to that node. */
     LOST_REGION,
     /**

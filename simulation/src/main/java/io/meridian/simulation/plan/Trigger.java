@@ -35,7 +35,7 @@ public enum Trigger {
                         choice / 2,
                         switch (this) {
                             case FILE_CHANGING -> choice % 2 == 0 ? 30 : 400;
-                            case BACKUP_OPENED -> 6;
+                            case BACKUP_OPENED -> 3;
                             default -> 1;
                         });
     }

@@ -110,6 +110,7 @@ final class Scenario {
         try {
             play();
         } catch (ViolationException violation) {
+            timeline.add(violation.invariant() + " is violated: " + violation.getMessage());
             if (violation.invariant() == Invariant.LIVENESS) {
                 // Idle threads wait in a library.
                 scheduler.describeAll().stream()

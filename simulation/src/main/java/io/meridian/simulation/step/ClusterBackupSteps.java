@@ -9,6 +9,7 @@ import io.meridian.server.node.StartException;
 import io.meridian.simulation.check.Activities;
 import io.meridian.simulation.check.Activities.Effect;
 import io.meridian.simulation.check.History;
+import io.meridian.simulation.check.ReplicaWatch;
 import io.meridian.simulation.check.Restore;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Invariant;
@@ -46,12 +47,14 @@ final class ClusterBackupSteps {
     private final Admin admin;
     private final History history;
     private final Activities activities;
+    private final ReplicaWatch replicas;
     private Optional<Backup> backup = Optional.empty();
     private boolean isRestoring;
 
     private record Backup(String cluster, long requestedNanos, long doneNanos) {}
 
-    ClusterBackupSteps(Cluster cluster, Admin admin, History history, Activities activities) {
+    ClusterBackupSteps(Cluster cluster, Admin admin, History history, Activities activities, ReplicaWatch replicas) {
+        this.replicas = replicas;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.admin = admin;
@@ -106,9 +109,14 @@ final class ClusterBackupSteps {
         return Duration.between(ThreadHooks.START, time).toNanos();
     }
 
-    private static Instant pointSince(Backup base, long lostNanos, Attempt attempt) {
+    /** Mostly just after a step of a move, if there was one. */
+    private Instant pointSince(Backup base, long lostNanos, Attempt attempt) {
         long ago = (long) (Math.pow(attempt.random().nextDouble(), 2) * (lostNanos - base.doneNanos()));
-        return ThreadHooks.START.plusMillis(TimeUnit.NANOSECONDS.toMillis(lostNanos - ago));
+        long nanos = attempt.anyOf(
+                        replicas.moveStepsNanos().stream().filter(step -> step > base.doneNanos() && step < lostNanos))
+                .filter(_ -> attempt.random().nextInt(4) != 0)
+                .orElse(lostNanos - ago);
+        return ThreadHooks.START.plusMillis(TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
     }
 
     /** Makes a dry run in each region, and returns the first that is refused, or else the last. */
@@ -127,7 +135,7 @@ final class ClusterBackupSteps {
         Machine first = cluster.machinesOf(attempt.target().region()).getFirst();
         Instant other = pointSince(base, Math.max(base.doneNanos(), lostNanos - SLACK_NANOS / 2), attempt);
         // As if that region's archive ended early.
-        if (attempt.random().nextInt(3) == 0
+        if (attempt.random().nextBoolean()
                 && restoreOn(first, base, Optional.of(other), true).state() == Outcome.State.DONE) {
             otherTimes.put(first.region(), other);
         }
@@ -159,7 +167,8 @@ final class ClusterBackupSteps {
         restore.applied(scheduler.nowNanos());
         restore.setCertain(true);
         if (attempt.random().nextInt(3) != 0) {
-            String late = attempt.oneOf(cluster.regions());
+            String late = attempt.anyOf(cluster.regions().stream().filter(region -> !region.equals(first.region())))
+                    .orElse(first.region());
             cluster.timeline().add("the operator starts region " + late + " later");
             cluster.initialMachines().stream()
                     .filter(node -> !node.region().equals(late))

@@ -54,7 +54,12 @@ final class FailoverStep {
     /** @param keepsRunning whether the region must only be cut off, because other steps operate it */
     Effect perform(Attempt attempt, boolean keepsRunning) {
         String lost = attempt.target().region();
-        Optional<String> home = attempt.anyOf(cluster.regions().stream().filter(region -> !region.equals(lost)));
+        List<String> others = cluster.regions().stream()
+                .filter(region -> !region.equals(lost))
+                .toList();
+        // A region that is cut off knows least, and its operator has the best reason to fail over.
+        Optional<String> home =
+                others.stream().filter(faults::isIsolated).findFirst().or(() -> attempt.anyOf(others.stream()));
         // "Make sure that only one person fails over."
         if (home.isEmpty() || !scheduler.await(() -> lostNode.isEmpty(), Duration.ofMinutes(2))) {
             return Effect.NONE;

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 final class Faults {
     private final Cluster cluster;
     private final Scheduler scheduler;
+    private final List<Predicate<Host>> isolated = new ArrayList<>();
     private boolean leavesNodeBroken;
 
     /** The guarantees cover the loss of one disk, or of one node. */
@@ -203,7 +204,19 @@ final class Faults {
 
     /** Cuts the links between nodes that leave a side. Clients can still reach it. */
     Runnable isolate(Predicate<Host> isInside) {
-        return add(LinkFault.cut(betweenNodes((from, to) -> isInside.test(from) != isInside.test(to))));
+        Runnable reconnect = add(LinkFault.cut(betweenNodes((from, to) -> isInside.test(from) != isInside.test(to))));
+        isolated.add(isInside);
+        return () -> {
+            isolated.remove(isInside);
+            reconnect.run();
+        };
+    }
+
+    /** Whether a region is cut off from all others. */
+    boolean isIsolated(String region) {
+        return isolated.stream()
+                .anyMatch(side ->
+                        cluster.machinesOf(region).stream().map(Machine::host).allMatch(side));
     }
 
     private BiPredicate<Host, Host> betweenNodes(BiPredicate<Host, Host> applies) {

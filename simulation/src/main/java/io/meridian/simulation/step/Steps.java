@@ -33,6 +33,9 @@ import java.util.stream.Stream;
 
 /** Starts each step of a plan at its trigger, on a thread of its own. */
 public final class Steps {
+    /** Ends the timeline's line about a trigger that was not reached. */
+    public static final String MISSED = " has not fired in time, so its step begins without it";
+
     private static final Duration TRIGGER_TIMEOUT = Duration.ofSeconds(6);
     private static final int TRIGGER_ROUNDS_MAX = 4;
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(30);
@@ -84,7 +87,7 @@ public final class Steps {
         this.faults = new Faults(cluster, plan.leavesNodeBroken() && !plan.has(Action.RESTORE_CLUSTER));
         this.topology = new TopologySteps(cluster, parts.admin(), signals, activities);
         this.failover = new FailoverStep(cluster, parts.admin(), parts.history(), activities, faults);
-        this.backups = new ClusterBackupSteps(cluster, parts.admin(), parts.history(), activities);
+        this.backups = new ClusterBackupSteps(cluster, parts.admin(), parts.history(), activities, replicas);
         this.managed = new DatabaseSteps(cluster, parts.admin(), owner, parts.history());
         this.replays = new Replays(cluster, parts.admin());
     }
@@ -132,15 +135,16 @@ public final class Steps {
         }
         Optional<String> node = Optional.empty();
         boolean mayFire = true;
-        // A move is slow while a node does not respond.
+        // A move is slow while a node does not respond, and so is a failover.
         for (int round = 0; round < TRIGGER_ROUNDS_MAX && mayFire && node.isEmpty(); round++) {
             mayFire = cluster.topology().flatMap(Topology::move).isPresent();
             node = signals.await(trigger, occurrence, TRIGGER_TIMEOUT);
-            mayFire |= cluster.topology().flatMap(Topology::move).isPresent();
+            mayFire |= cluster.topology().flatMap(Topology::move).isPresent()
+                    || failover.lostNode().isPresent();
         }
         cluster.timeline()
                 .add("trigger " + trigger
-                        + node.map(name -> " fires at " + name).orElse(" does not fire"));
+                        + node.map(name -> " fires at " + name).orElse(MISSED));
         return node;
     }
 
@@ -176,6 +180,7 @@ public final class Steps {
                         cluster.topology()
                                 .flatMap(known -> replicas.leaderOf(
                                         known.metadataGroup().id().toString()));
+                    case MOVE_SOURCE -> replicas.lastSource();
                     case LOST_REGION -> failover.lostNode().map(Machine::name);
                     case BYSTANDER -> bystander(database, step.choice());
                     case ANY -> Optional.empty();

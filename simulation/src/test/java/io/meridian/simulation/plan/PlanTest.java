@@ -24,12 +24,12 @@ class PlanTest {
 
         assertThatThrownBy(() -> Plan.parse(text.replaceFirst("\"action\":\"\\w+\"", "\"action\":\"FLOOD\"")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("FLOOD", "FAILOVER");
+                .hasMessageContainingAll("line 8, steps #1, action", "FLOOD", "FAILOVER");
         assertThatThrownBy(() -> Plan.parse(text.replaceFirst("\"database\":\\d", "\"database\":3")))
                 .hasMessageContaining("must be 0, 1 or 2");
         assertThatThrownBy(() -> Plan.parse(text.replaceFirst("\"nodes\":\\[[^]]*]", "\"nodes\":[]")))
                 .hasMessageContaining("one to three regions");
-        assertThatThrownBy(() -> Plan.parse("{}")).hasMessageContaining("seed");
+        assertThatThrownBy(() -> Plan.parse("{}")).hasMessageContaining("'seed' is missing");
     }
 
     @Test
