@@ -16,6 +16,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
@@ -99,7 +100,9 @@ public final class Reconciler implements AutoCloseable {
      */
     private record PendingCheck(Set<String> holders, Attempts attempts) {}
 
-    private record Comparison(long topologyVersion, Timeline ofRecords, Timeline ofGroup) {}
+    /** @param ownerships a group may take over a database without its copy, and without a change of the topology */
+    private record Comparison(
+            long topologyVersion, Timeline ofRecords, Timeline ofGroup, Map<Integer, KeyOwnership> ownerships) {}
 
     public Reconciler(Store replicas, GroupCalls groups, RecordStore store, ManagedDatabases databases) {
         this.clock = replicas.clock();
@@ -181,7 +184,11 @@ public final class Reconciler implements AutoCloseable {
                 .filter(group -> groups.route(group)
                         // A group below the level has no copies, and one without a state may still be loading.
                         .filter(route -> groups.hasLevel(group) || !route.view().hasState())
-                        .filter(route -> !new Comparison(topology.version(), store.timeline(), Timeline.of(route))
+                        .filter(route -> !new Comparison(
+                                        topology.version(),
+                                        store.timeline(),
+                                        Timeline.of(route),
+                                        route.view().ownerships())
                                 .equals(compared.get(group)))
                         .isPresent())
                 .toList();
@@ -199,10 +206,18 @@ public final class Reconciler implements AutoCloseable {
             Map<String, ControlException> down = new HashMap<>();
             long version = groups.topology().version();
             Timeline timeline = store.timeline();
+            Map<String, Map<Integer, KeyOwnership>> ownerships =
+                    groups.views().stream().collect(Collectors.toMap(GroupView::group, GroupView::ownerships));
             copies.list(uncompared().stream().filter(groups::hasLevel).toList(), down)
                     .forEach((group, listed) -> {
                         compare(group, listed);
-                        compared.put(group, new Comparison(version, timeline, listed.timeline()));
+                        compared.put(
+                                group,
+                                new Comparison(
+                                        version,
+                                        timeline,
+                                        listed.timeline(),
+                                        ownerships.getOrDefault(group, Map.of())));
                         isMarkerDue = true;
                     });
             compared.keySet().removeIf(group -> !groups.exists(group));

@@ -222,6 +222,7 @@ record TopologyChanges(MetadataLoader loader) {
             }
             for (Group group : next.groups()) {
                 requireMajority(group, replicaReports, changeRequest);
+                requireBootstrapPossible(group, next, replicaReports);
             }
             return changeRequest.isDryRun()
                     ? Outcome.done("this would " + changeRequest.description() + warnings(now, next))
@@ -327,6 +328,24 @@ record TopologyChanges(MetadataLoader loader) {
             }
         }
         return Optional.empty();
+    }
+
+    /** A new sole voter waits for all its learners, and their removal would wait for it to lead. */
+    private static void requireBootstrapPossible(Group group, Topology next, ReplicaReports reports)
+            throws RefusedException {
+        Topology now = reports.topology();
+        Optional<NodeId> awaited = now
+                .findGroup(group.id())
+                .filter(before ->
+                        before.voters().size() == 1 && reports.awaitsBootstrap(before) && !reports.isDormant(before))
+                .stream()
+                .flatMap(before -> before.nodes().stream())
+                .filter(node -> next.isLeaving(node) && !now.isLeaving(node) && !reports.responds(node))
+                .findFirst();
+        if (awaited.isPresent()) {
+            throw new RefusedException("group " + group.id() + " cannot bootstrap without node " + awaited.get()
+                    + ": start it, or first run 'admin remove-group " + group.id() + " --supersede'");
+        }
     }
 
     private static void requireMajority(Group next, ReplicaReports replicaReports, ChangeRequest changeRequest)
