@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Exits with 1 if an invariant is violated, with 3 if a campaign has missed a pair of operations and faults,"
+            "Exits with 1 if an invariant is violated, with 3 if a campaign has missed a pair of actions or a trigger,"
                     + " and with 2 if it cannot run."
         })
 public final class SimulateCommand implements Callable<Integer> {
@@ -243,12 +243,13 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int judge(Coverage coverage) {
         List<Pair> missing = coverage.missing();
-        if (missing.isEmpty() || planFile != null) {
-            print(planFile == null ? "passed, and covered all pairs" : "passed");
+        if ((missing.isEmpty() && coverage.unfired().isEmpty()) || planFile != null) {
+            print(planFile == null ? "passed, and covered all pairs and triggers" : "passed");
             return CommandLine.ExitCode.OK;
         }
         print("no invariant was violated, but " + missing.size() + " pairs never overlapped, such as "
-                + missing.subList(0, Math.min(5, missing.size())));
+                + missing.subList(0, Math.min(5, missing.size()))
+                + (coverage.unfired().isEmpty() ? "" : ", and these triggers never fired: " + coverage.unfired()));
         return PAIR_MISSED;
     }
 

@@ -78,6 +78,19 @@ class SimulationIT {
     }
 
     @Test
+    @Tag("long")
+    void theExampleCrashesANodeInsideASwitchAndPassesOnSeveralSchedules() {
+        String plan = MODULE.resolve("examples/crash-in-a-switch.json").toString();
+
+        assertThat(simulate("--plan", plan).output())
+                .contains("passed", "move + crash")
+                .doesNotContain("not fired");
+        Run several = simulate("--plan", plan, "--scenarios", "2", "--workers", "1");
+        assertThat(several.status()).as(several.output()).isZero();
+        assertThat(several.output()).contains("2 scenarios");
+    }
+
+    @Test
     void badOptionsAndPlansAreRefusedBeforeAnythingRuns(@TempDir Path folder) throws IOException {
         Path invalid = Files.writeString(folder.resolve("plan.json"), "{\"seed\": 1}");
 

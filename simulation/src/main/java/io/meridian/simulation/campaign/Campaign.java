@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.campaign;
 
-import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.plan.Pair;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.RandomPlans;
@@ -125,13 +124,13 @@ public final class Campaign {
             if (job.hash().getAsLong() != report.hash()) {
                 String evidence = "two runs of the plan have the hashes %x and %x"
                         .formatted(job.hash().getAsLong(), report.hash());
-                fail(job.plan(), new Report(Invariant.SIMULATOR, evidence, 0, 0, 0, 0, List.of(), List.of()));
+                fail(job.plan(), Report.ofSimulatorFault(evidence));
             }
             return;
         }
         finished++;
         simulatedSeconds += report.simulatedSeconds();
-        coverage.add(report.overlaps());
+        coverage.add(report);
         if (!report.hasPassed()) {
             fail(job.plan(), report);
         } else if (finished % SCENARIOS_PER_REPEAT == 0) {

@@ -3,16 +3,27 @@ package io.meridian.simulation.campaign;
 
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Pair;
+import io.meridian.simulation.plan.Trigger;
+import io.meridian.simulation.scenario.Report;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** How many scenarios had each pair in effect at the same time. */
+/** How many scenarios had each pair in effect at the same time, and which triggers have fired. */
 public final class Coverage {
     private final Map<Pair, Integer> counts = new HashMap<>();
 
-    void add(List<Pair> overlaps) {
-        overlaps.forEach(pair -> counts.merge(pair, 1, Integer::sum));
+    private final Set<Trigger> unfired = EnumSet.complementOf(EnumSet.of(Trigger.AT_ONCE, Trigger.IDLE));
+
+    public List<Trigger> unfired() {
+        return List.copyOf(unfired);
+    }
+
+    void add(Report report) {
+        report.fired().forEach(unfired::remove);
+        report.overlaps().forEach(pair -> counts.merge(pair, 1, Integer::sum));
     }
 
     public List<Pair> missing() {

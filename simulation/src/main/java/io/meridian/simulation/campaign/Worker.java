@@ -2,7 +2,6 @@
 package io.meridian.simulation.campaign;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.disk.Disks;
 import io.meridian.simulation.patch.JdkPatch;
 import io.meridian.simulation.patch.RewritingLoader;
@@ -174,7 +173,7 @@ public final class Worker implements AutoCloseable {
         String evidence =
                 "the worker's JVM has exited:\n" + other + Files.readString(running.folder.resolve("errors.log"));
         close();
-        return new Report(Invariant.SIMULATOR, evidence, 0, 0, 0, 0, List.of(), List.of());
+        return Report.ofSimulatorFault(evidence);
     }
 
     @Override

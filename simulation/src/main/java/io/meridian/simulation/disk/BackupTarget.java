@@ -37,7 +37,9 @@ public final class BackupTarget {
     /** Deletes the keys in all backups of single databases. */
     public void loseDatabaseBackups() {
         try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(this::isOfDatabase).toList()) {
+            for (Path file : files.filter(Files::isRegularFile)
+                    .filter(this::isOfDatabase)
+                    .toList()) {
                 Files.delete(file);
             }
         } catch (IOException failed) {
@@ -47,7 +49,7 @@ public final class BackupTarget {
 
     boolean isOfDatabase(Path file) {
         return file.toString().contains("_databases")
-                && file.getFileName().toString().startsWith("file-");
+                && file.getFileName().toString().matches("[0-9a-f]{9,}-.*");
     }
 
     void requireAvailable() throws IOException {

@@ -34,7 +34,7 @@ public final class Recovery {
     private static final Pattern REPLACE_NODE = Pattern.compile("admin replace-node ([a-z]+-\\d+)");
 
     private static final Pattern REMOVE_GROUP = Pattern.compile("admin remove-group (\\S+) --supersede");
-    private static final Pattern UNSERVED = Pattern.compile("keys of database (\\S+) belong");
+    private static final Pattern UNSERVED = Pattern.compile("database (\\S+) (?:belong|until)");
 
     /** What the doctor may say about any cluster. An incomplete folder of lost writes stays until it is deleted. */
     private static final Set<String> HARMLESS = Set.of("set-aside", "disk-hangs");

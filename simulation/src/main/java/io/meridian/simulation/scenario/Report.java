@@ -3,6 +3,7 @@ package io.meridian.simulation.scenario;
 
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.plan.Pair;
+import io.meridian.simulation.plan.Trigger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,13 @@ public record Report(
         long steps,
         long acknowledgedWrites,
         List<Pair> overlaps,
+        List<Trigger> fired,
         List<String> timeline) {
+    /** The report of a scenario that the simulator could not control. */
+    public static Report ofSimulatorFault(String evidence) {
+        return new Report(Invariant.SIMULATOR, evidence, 0, 0, 0, 0, List.of(), List.of(), List.of());
+    }
+
     public boolean hasPassed() {
         return violated == null;
     }

@@ -218,6 +218,7 @@ final class Scenario {
                 scheduler.steps(),
                 history.acknowledgedWrites(),
                 steps.overlaps(),
+                steps.fired(),
                 keepsTimeline || violation.isPresent() ? timeline.lines() : List.of());
     }
 }

@@ -61,6 +61,7 @@ public final class Steps {
     private final ClusterBackupSteps backups;
     private final DatabaseSteps managed;
     private final Replays replays;
+    private final List<Trigger> fired = new ArrayList<>();
     private int running;
 
     /** What the steps of a scenario work with. */
@@ -96,6 +97,11 @@ public final class Steps {
         return activities.overlaps();
     }
 
+    /** The states that steps have waited for, and that were reached. */
+    public List<Trigger> fired() {
+        return List.copyOf(fired);
+    }
+
     /** Creates the managed database that the scenario starts with. */
     public void prepare() {
         Map<String, Object> placement = managed.placement(new SplittableRandom(plan.placement()));
@@ -114,6 +120,7 @@ public final class Steps {
     public void run() {
         for (Step step : plan.steps()) {
             Optional<String> triggeredAt = await(step.trigger(), step.trigger().occurrence(step.choice()));
+            triggeredAt.ifPresent(_ -> fired.add(step.trigger()));
             if (step.delayMillis() > 0) {
                 scheduler.sleep(step.delayMillis());
             }
