@@ -247,8 +247,8 @@ public final class SimulateCommand implements Callable<Integer> {
             print(planFile == null ? "passed, and covered all pairs and triggers" : "passed");
             return CommandLine.ExitCode.OK;
         }
-        print("no invariant was violated, but " + missing.size() + " pairs never overlapped, such as "
-                + missing.subList(0, Math.min(5, missing.size()))
+        print("no invariant was violated, but " + missing.size() + " pairs never overlapped"
+                + (missing.isEmpty() ? "" : ", such as " + missing.subList(0, Math.min(5, missing.size())))
                 + (coverage.unfired().isEmpty() ? "" : ", and these triggers never fired: " + coverage.unfired()));
         return PAIR_MISSED;
     }

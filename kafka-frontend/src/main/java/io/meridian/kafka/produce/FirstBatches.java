@@ -77,7 +77,7 @@ final class FirstBatches {
         if (refusals == FOLLOWERS_MAX) {
             return true;
         }
-        holds.put(batch.key, new Hold(batch.epoch, refusals + 1, hold.olderRefusals));
+        holds.put(batch.key, new Hold(batch.epoch, refusals + 1, batch.epoch > hold.epoch ? 0 : hold.olderRefusals));
         return false;
     }
 

@@ -100,9 +100,19 @@ public final class Reconciler implements AutoCloseable {
      */
     private record PendingCheck(Set<String> holders, Attempts attempts) {}
 
-    /** @param ownerships a group may take over a database without its copy, and without a change of the topology */
-    private record Comparison(
-            long topologyVersion, Timeline ofRecords, Timeline ofGroup, Map<Integer, KeyOwnership> ownerships) {}
+    /** @param moves a group may take over a database without its copy, and without a change of the topology */
+    private record Comparison(long topologyVersion, Timeline ofRecords, Timeline ofGroup, Set<MoveStage> moves) {}
+
+    private record MoveStage(int database, long generation, KeyOwnership.Stage stage) {
+        static Set<MoveStage> allIn(GroupView group) {
+            return group.ownerships().entrySet().stream()
+                    .map(one -> new MoveStage(
+                            one.getKey(),
+                            one.getValue().layout().generation(),
+                            one.getValue().stage()))
+                    .collect(Collectors.toSet());
+        }
+    }
 
     public Reconciler(Store replicas, GroupCalls groups, RecordStore store, ManagedDatabases databases) {
         this.clock = replicas.clock();
@@ -188,7 +198,7 @@ public final class Reconciler implements AutoCloseable {
                                         topology.version(),
                                         store.timeline(),
                                         Timeline.of(route),
-                                        route.view().ownerships())
+                                        MoveStage.allIn(route.view()))
                                 .equals(compared.get(group)))
                         .isPresent())
                 .toList();
@@ -206,18 +216,15 @@ public final class Reconciler implements AutoCloseable {
             Map<String, ControlException> down = new HashMap<>();
             long version = groups.topology().version();
             Timeline timeline = store.timeline();
-            Map<String, Map<Integer, KeyOwnership>> ownerships =
-                    groups.views().stream().collect(Collectors.toMap(GroupView::group, GroupView::ownerships));
+            Map<String, Set<MoveStage>> moves =
+                    groups.views().stream().collect(Collectors.toMap(GroupView::group, MoveStage::allIn));
             copies.list(uncompared().stream().filter(groups::hasLevel).toList(), down)
                     .forEach((group, listed) -> {
                         compare(group, listed);
                         compared.put(
                                 group,
                                 new Comparison(
-                                        version,
-                                        timeline,
-                                        listed.timeline(),
-                                        ownerships.getOrDefault(group, Map.of())));
+                                        version, timeline, listed.timeline(), moves.getOrDefault(group, Set.of())));
                         isMarkerDue = true;
                     });
             compared.keySet().removeIf(group -> !groups.exists(group));

@@ -339,8 +339,10 @@ record TopologyChanges(MetadataLoader loader) {
                 .filter(before ->
                         before.voters().size() == 1 && reports.awaitsBootstrap(before) && !reports.isDormant(before))
                 .stream()
+                .filter(before ->
+                        before.nodes().stream().anyMatch(node -> next.isLeaving(node) && !now.isLeaving(node)))
                 .flatMap(before -> before.nodes().stream())
-                .filter(node -> next.isLeaving(node) && !now.isLeaving(node) && !reports.responds(node))
+                .filter(node -> !reports.responds(node))
                 .findFirst();
         if (awaited.isPresent()) {
             throw new RefusedException("group " + group.id() + " cannot bootstrap without node " + awaited.get()

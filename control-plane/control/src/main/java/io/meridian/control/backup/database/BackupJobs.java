@@ -97,8 +97,7 @@ final class BackupJobs implements AutoCloseable {
                                         writing,
                                         tenure ->
                                                 new PartWriter(context, replica, database, backup, tenure).run(layout)),
-                                error -> context.lists()
-                                        .change(database, now -> BackupLists.failed(now, backup.getId(), error)))));
+                                error -> fail(database, backup, error))));
         if (BackupLists.isRestoring(list)) {
             RestoreRecord restore = list.getRestore();
             context.leading(layout.main())
@@ -113,6 +112,14 @@ final class BackupJobs implements AutoCloseable {
                             error -> new RestoreAttempt(context, replica, database, layout, restore, replica::isLeader)
                                     .giveUp(error)));
         }
+    }
+
+    private void fail(int database, BackupRecord backup, String error) {
+        var _ = context.lists()
+                .change(
+                        database,
+                        now -> BackupLists.failed(
+                                now, backup.getId(), context.isFailedOver(backup) ? BackupLists.FAILED_OVER : error));
     }
 
     private String nameOf(int database) {
@@ -147,12 +154,8 @@ final class BackupJobs implements AutoCloseable {
                     && leadsMetadata
                     && (context.isFailedOver(backup)
                             || context.clock().wallMillis() - backup.getCreatedMillis() > PENDING_MILLIS_MAX)) {
-                String error = context.isFailedOver(backup)
-                        ? BackupLists.FAILED_OVER
-                        : "the leaders of the database's groups did not finish it in time";
-                startCleanup(
-                        "the end of " + name,
-                        _ -> context.lists().change(database, now -> BackupLists.failed(now, backup.getId(), error)));
+                String error = "the leaders of the database's groups did not finish it in time";
+                startCleanup("the end of " + name, _ -> fail(database, backup, error));
             }
         }
     }

@@ -174,7 +174,12 @@ final class BackupLists {
                 .filter(backup -> lostBytesOf(backup) < lostBytesOf(newestFirst.getFirst()))
                 .findFirst()
                 .orElse(null);
-        return deleting(list, backup -> newestFirst.indexOf(backup) >= dailyKept && !backup.equals(fuller));
+        Predicate<BackupRecord> isStaleFailure = backup -> backup.getIsDaily()
+                && backup.getError().equals(FAILED_OVER)
+                && newestFirst.size() >= dailyKept
+                && newestFirst.get(dailyKept - 1).getCreatedMillis() > backup.getCreatedMillis();
+        return deleting(
+                list, isStaleFailure.or(backup -> newestFirst.indexOf(backup) >= dailyKept && !backup.equals(fuller)));
     }
 
     private static long lostBytesOf(BackupRecord backup) {

@@ -112,9 +112,10 @@ final class DailyBackups {
         return "daily-" + day;
     }
 
-    private static boolean hasBackupOf(BackupListRecord list, LocalDate day) {
+    private boolean hasBackupOf(BackupListRecord list, LocalDate day) {
         return list.getBackupsList().stream()
                 .filter(backup -> !backup.getError().equals(BackupLists.FAILED_OVER))
+                .filter(backup -> backup.getState() != BackupRecord.State.PENDING || !context.isFailedOver(backup))
                 .anyMatch(backup -> backup.getIsDaily() && backup.getName().equals(nameOf(day)));
     }
 

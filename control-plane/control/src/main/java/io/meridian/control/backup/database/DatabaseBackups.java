@@ -172,7 +172,7 @@ public final class DatabaseBackups implements AutoCloseable {
                             .setRequestedOn(context.storage().node()));
             check.run(record, next.getBackupsList().getLast(), batch);
             if (!requestId.isEmpty()
-                    && context.groups().topology().metadataEpoch() != 0
+                    && context.metadataEpoch() != 0
                     && hasFiles(next.getBackupsList().getLast())) {
                 // The request repeats one that only the lost region knew.
                 next = BackupLists.failed(next, id, BackupLists.FAILED_OVER);
@@ -220,7 +220,7 @@ public final class DatabaseBackups implements AutoCloseable {
                 .toBuilder()
                 .addBackups(backup.setCreatedMillis(context.clock().wallMillis())
                         .setCluster(context.storage().cluster())
-                        .setMetadataEpoch(context.groups().topology().metadataEpoch())
+                        .setMetadataEpoch(context.metadataEpoch())
                         .setDatabase(database.getUuid()))
                 .build();
     }

@@ -38,8 +38,12 @@ record JobContext(
 
     /** Whether the metadata group has been failed over since a backup was requested. */
     boolean isFailedOver(BackupRecord backup) {
-        return backup.hasMetadataEpoch()
-                && backup.getMetadataEpoch() != groups.topology().metadataEpoch();
+        return backup.hasMetadataEpoch() && backup.getMetadataEpoch() < metadataEpoch();
+    }
+
+    /** Either the topology or the records may show a failover first. */
+    long metadataEpoch() {
+        return Math.max(groups.topology().metadataEpoch(), records.timeline().epoch());
     }
 
     LockCalls calls(String group, int database) {

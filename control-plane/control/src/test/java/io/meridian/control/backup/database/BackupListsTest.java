@@ -27,6 +27,23 @@ class BackupListsTest {
     }
 
     @Test
+    void aDailyBackupThatAFailoverInterruptedExpiresLikeACompletedOne() {
+        BackupRecord.Builder daily = BackupRecord.newBuilder().setIsDaily(true);
+        BackupListRecord list = BackupLists.failed(
+                BackupListRecord.newBuilder()
+                        .addBackups(daily.setId("old"))
+                        .addBackups(daily.setId("new").setCreatedMillis(1).setState(BackupRecord.State.COMPLETED))
+                        .build(),
+                "old",
+                BackupLists.FAILED_OVER);
+
+        assertThat(BackupLists.withoutExpired(list, 2)).isEqualTo(list);
+        assertThat(BackupLists.in(BackupLists.withoutExpired(list, 1), BackupRecord.State.DELETING))
+                .map(BackupRecord::getId)
+                .containsExactly("old");
+    }
+
+    @Test
     void theLastBackupThatLacksFewerRecordsDoesNotExpire() {
         assertThat(keptOf(0, 0, 0, 0)).containsExactly("2", "3");
         assertThat(keptOf(0, 0, 0, 9)).containsExactly("2", "3");
