@@ -99,6 +99,36 @@ final class LostRegionBackupsIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aRepeatedRequestDoesNotReplaceABackupThatOnlyTheLostRegionListed() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(plan(), folder);
+                Operator operator = new Operator(cluster)) {
+            BackedUpDatabase shop = create(cluster, "shop", "'primary_region':'ap','read_regions':['eu']");
+            var _ = shop.run("eu-1", "SET k before");
+            cluster.stop("eu-1");
+            String backup = withKey(shop).backUp("one");
+            cluster.kill("ap-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            BackedUpDatabase survivor = shop.at("eu-1");
+            var _ = survivor.run("eu-1", "SET k after");
+            var _ = withKey(survivor).requestBackup("one");
+            awaitOldest(survivor, "failed");
+            cluster.start("ap-1");
+
+            awaitOldest(survivor, "completed");
+            survivor.restore(backup);
+            assertThat(survivor.run("eu-1", "GET k")).containsExactly("before");
+        }
+    }
+
+    private static BackedUpDatabase withKey(BackedUpDatabase database) {
+        return new BackedUpDatabase(
+                database.cluster(), database.owner().with("Idempotency-Key", "once"), database.created());
+    }
+
     private static void awaitOldest(BackedUpDatabase database, String state) {
         Await.until("the oldest backup is " + state, () -> {
             JsonNode all = database.backups();
