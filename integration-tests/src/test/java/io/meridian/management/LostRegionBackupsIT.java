@@ -124,6 +124,38 @@ final class LostRegionBackupsIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aDailyBackupThatAFailoverInterruptsIsTakenAgain() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(plan(), folder);
+                Operator operator = new Operator(cluster)) {
+            BackedUpDatabase shop = create(cluster, "shop", "'primary_region':'ap','read_regions':['eu']");
+            try (var _ = cluster.replica("ap-1", "ap")
+                    .awaitWalk(shop.id(), Duration.ofMinutes(1), () -> {})
+                    .orElseThrow()) {
+                var _ = shop.owner()
+                        .send("PATCH", BackedUpDatabase.BASE + "enable-dailybackup/" + shop.uuid(), "")
+                        .ok();
+                awaitOldest(shop.at("eu-1"), "pending");
+                assertThat(shop.run("ap-1", "SET k saved", "WAITAOF 1 1 20000")).endsWith("[1, 1]");
+                cluster.stop("eu-1");
+            }
+            cluster.kill("ap-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            BackedUpDatabase survivor = shop.at("eu-1");
+            Await.until(
+                    "the day has a backup",
+                    Duration.ofMinutes(2),
+                    () -> survivor.backups().path(0).path("state").asText().equals("completed"));
+
+            var _ = survivor.run("eu-1", "SET k later");
+            survivor.restore(survivor.backups().get(0).get("backup_id").asText());
+            assertThat(survivor.run("eu-1", "GET k")).containsExactly("saved");
+        }
+    }
+
     private static BackedUpDatabase withKey(BackedUpDatabase database) {
         return new BackedUpDatabase(
                 database.cluster(), database.owner().with("Idempotency-Key", "once"), database.created());
