@@ -20,6 +20,9 @@ public interface LocalReplica {
 
     long appliedIndex();
 
+    /** 0 until it has applied the group's first entry. */
+    long incarnation();
+
     int featureLevel();
 
     /** Whether it has applied its log, which after a restart takes a leader or a few election timeouts. */

@@ -14,6 +14,7 @@ import io.meridian.store.expiry.ActiveExpiry;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.identity.ClusterIdentity;
+import io.meridian.store.log.LogRecord;
 import io.meridian.store.logstorage.Epochs;
 import io.meridian.store.logstorage.LogEntryCodec;
 import io.meridian.store.lost.LostFolder;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,7 +185,7 @@ public final class Members {
                     .forEach((database, ownership) -> ownerships.putByDatabase(
                             database, ByteString.copyFrom(ownership.encoded().toArray())));
         }
-        if (withTerms && raft.isStarted()) {
+        if (withTerms && raft.isStarted() && !lacksGenesis()) {
             LogId last = raft.lastEntry();
             report.addAllTerms(Epochs.termEnds(last, raft::termAt))
                     .addAllUncommitted(Epochs.uncommittedBatches(
@@ -217,6 +219,21 @@ public final class Members {
                 .setSleepingBytes(replica.sleepingBytes())
                 .setMissingSegments(repair.status().missingSegments())
                 .build();
+    }
+
+    /**
+     * Whether the log ends before the entry that draws the group's incarnation. A failover from here would draw
+     * another, and the old voters would be refused for good, with their writes.
+     */
+    private boolean lacksGenesis() {
+        // Read first, because that entry may be applied at any time.
+        long applied = replica.appliedIndex();
+        return replica.incarnation() == 0
+                && LongStream.rangeClosed(applied + 1, raft.lastEntry().getIndex())
+                        .allMatch(index -> raft.entryAt(index)
+                                .map(LogEntryCodec::recordOf)
+                                .filter(LogRecord::isRaftInternal)
+                                .isPresent());
     }
 
     /** The folder in which this node keeps the lost writes of all its groups. */

@@ -372,7 +372,8 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                                 .topology()
                                 .regionOf(copy.getKey().name())
                                 .equals(Optional.of(to))))
-                .orElseThrow(() -> new RefusedException("no responding node has a replica of group " + group.id()));
+                .orElseThrow(() -> new RefusedException("no responding node has a replica of group " + group.id()
+                        + " to continue from: wait for its voters, or restore a backup"));
         List<TermEnd> terms = best.getValue().getTermsList();
         edit.moveHome(group.id(), to, node -> replicaReports.responds(node) && !replicaReports.hasFailed(node, group));
         // An earlier version reports no level, and would follow a missed move.
