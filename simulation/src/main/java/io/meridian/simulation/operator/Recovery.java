@@ -219,6 +219,17 @@ public final class Recovery {
                         .anyMatch(problem -> failOverAgain(problem.group()))) {
             return true;
         }
+        // No other replica could take over.
+        if (gone.isPresent()
+                && gone.get().isHeld()
+                && problems.stream()
+                        .anyMatch(problem -> problem.text()
+                                .contains("failover continues from node "
+                                        + gone.get().name()))) {
+            cluster.timeline().add("the operator repairs " + gone.get() + ", which has a failover's only copy");
+            gone.get().release();
+            return true;
+        }
         if (history.clusterRestores() > 0
                 && problems.stream()
                         .filter(problem -> problem.check().equals("keys-unserved"))

@@ -157,6 +157,16 @@ final class Diagnosis {
 
     private static Optional<Finding> ofVoters(ClusterDiagnostics diagnostics, Group group, boolean hasLeader) {
         List<String> voters = ClusterDiagnostics.names(group.voters());
+        String source = group.lineage().getEpoch().getSource();
+        if (!hasLeader && diagnostics.unresponsive().containsKey(source)) {
+            return Optional.of(new Finding(
+                    Severity.CRITICAL,
+                    "no-leader",
+                    "it accepts no writes: its failover continues from node " + source + ", which does not respond",
+                    "Start node " + source + ", and keep its data: it may have the only current copy. If it is gone,"
+                            + " 'meridian admin failover --group " + group.id() + " --to REGION --supersede --dry-run'"
+                            + " shows whether another replica can take over. If none can, restore a backup."));
+        }
         if (!hasLeader) {
             long answering =
                     voters.stream().filter(diagnostics.reports()::containsKey).count();
