@@ -16,6 +16,7 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.server.node.StartException;
 import io.meridian.store.Replica;
+import io.meridian.store.lost.LostFolder;
 import io.meridian.store.membership.ClosedReplicas;
 import io.meridian.testkit.Await;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -298,6 +300,39 @@ final class ForgottenGroupsIT {
                 .contains(file);
 
         assertThat(kept.resolve(file)).content(StandardCharsets.ISO_8859_1).contains("the-last-copy");
+    }
+
+    @Test
+    void anOldReplicaIsExportedWhileNoGroupHasALeader() throws Exception {
+        startCluster(1);
+        Tenant shop = inAp.create("shop", "ap", "eu");
+        await("ap-1", shop, "SET early kept-value", "OK");
+        await("eu-1", shop, "GET early", "kept-value");
+        stopEu();
+        await("ap-1", shop, "SET late lost-value", "OK");
+        cluster.stop("ap-1");
+        cluster.start("eu-1");
+        operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+        cluster.start("ap-1");
+        Path store = folder.resolve("ap-1/store");
+        Await.until("the old replica is set aside", () -> Files.exists(store.resolve("lost")));
+        await("ap-1", shop, "SET after 1", "OK");
+        cluster.kill("eu-1");
+        cluster.stop("ap-1");
+        Path kept = Files.createDirectories(store.resolve("kept/old"));
+        Path replica = LostFolder.allIn(store).getFirst().path().resolve("replica");
+        try (Stream<Path> files = Files.walk(replica)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, kept.resolve("replica").resolve(replica.relativize(file)));
+            }
+        }
+        cluster.start("ap-1");
+
+        operator.runUntilDone("ap-1", "replay-lost?run=2&folder=old");
+
+        assertThat(kept.resolve("database-" + shop.id() + "-old-keys.rdb"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("kept-value", "lost-value");
     }
 
     private ControlException.Kind failureOfDeleting(Tenant tenant) {

@@ -479,8 +479,8 @@ public final class AppliedState {
         users = state.users();
         ownerships = state.ownerships(); // before the index, so that whoever sees that also sees the moves up to it
         lastMillis = state.epochMillis();
+        incarnation = state.incarnation(); // also before the index
         appliedIndex = index;
-        incarnation = state.incarnation();
         memory.publish(state);
         removalCounts = state.removalCounts();
         groupLevel = state.featureLevel();

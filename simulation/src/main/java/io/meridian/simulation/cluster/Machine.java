@@ -36,6 +36,7 @@ public final class Machine {
 
     private @Nullable SimulatedProcess process;
     private @Nullable Node node;
+    private boolean hasLostDisk;
     private boolean isEnabled;
     private int holds;
     private int failedSyncsAtStart;
@@ -98,6 +99,15 @@ public final class Machine {
     /** Whether a sync has failed since its node started, which may have stopped parts of that. */
     public boolean hasDiskErrors() {
         return disk.failedSyncs() > failedSyncsAtStart;
+    }
+
+    public void loseDisk() {
+        disk.wipe();
+        hasLostDisk = true;
+    }
+
+    public boolean hasLostDisk() {
+        return hasLostDisk;
     }
 
     public void enable() {

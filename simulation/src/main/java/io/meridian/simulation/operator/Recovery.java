@@ -213,21 +213,12 @@ public final class Recovery {
             gone.get().release();
             return true;
         }
-        if (history.hasFailover()
-                && problems.stream()
-                        .filter(problem -> problem.check().equals("no-leader"))
-                        .anyMatch(problem -> failOverAgain(problem.group()))) {
-            return true;
-        }
-        // No other replica could take over.
-        if (gone.isPresent()
-                && gone.get().isHeld()
-                && problems.stream()
-                        .anyMatch(problem -> problem.text()
-                                .contains("failover continues from node "
-                                        + gone.get().name()))) {
-            cluster.timeline().add("the operator repairs " + gone.get() + ", which has a failover's only copy");
-            gone.get().release();
+        boolean isVoterGone = gone.isPresent() || cluster.machines().stream().anyMatch(Machine::hasLostDisk);
+        if (problems.stream()
+                .filter(problem -> problem.check().equals("no-leader"))
+                .filter(problem ->
+                        history.hasFailover() || (isVoterGone && problem.text().contains("--supersede")))
+                .anyMatch(this::failOverAgain)) {
             return true;
         }
         if (history.clusterRestores() > 0
@@ -274,14 +265,26 @@ public final class Recovery {
     }
 
     /** "If a group gets no leader, start over with --group and --supersede." */
-    private boolean failOverAgain(String group) {
+    private boolean failOverAgain(Problem problem) {
         Machine node = cluster.anyServing();
-        String command = "failover supersede group=" + group + " to=" + node.region();
-        if (!admin.run(node, command + " dry-run", COMMAND_TIMEOUT).isDone()) {
-            return false;
+        String command = "failover supersede group=" + problem.group() + " to=" + node.region();
+        Admin.Reply dryRun = admin.run(node, command + " dry-run", COMMAND_TIMEOUT);
+        if (!dryRun.isDone()) {
+            return dryRun.message().contains("no responding node has a replica") && repairSource(problem);
         }
         history.beginFailover();
         return admin.run(node, command + " accept-loss", COMMAND_TIMEOUT).hasBegun();
+    }
+
+    private boolean repairSource(Problem problem) {
+        Optional<Machine> source = broken().stream()
+                .filter(node -> node.isHeld() && problem.text().contains("failover continues from node " + node.name()))
+                .findFirst();
+        source.ifPresent(node -> {
+            cluster.timeline().add("the operator repairs " + node + ", which has a failover's only copy");
+            node.release();
+        });
+        return source.isPresent();
     }
 
     /** The runbook "Paused queues". */

@@ -124,7 +124,7 @@ final class Faults {
         hasLostCopy = true;
         announce(attempt, node + " loses its disk");
         node.hold();
-        node.disk().wipe();
+        node.loseDisk();
         return lastUntil(attempt, node::release);
     }
 

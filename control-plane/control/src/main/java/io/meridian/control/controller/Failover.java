@@ -102,7 +102,7 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 .filter(database -> topology.layoutOf(database).has(group.id().toString()))
                 .toList();
         return "group " + group.id() + " CANNOT BE FAILED OVER: it has replicas only in " + topology.regionsOf(group)
-                + ", and none of them responds. "
+                + ", and none of them responds with a usable copy. "
                 + (held.isEmpty()
                         ? "It has no databases"
                         : "Its databases (" + UnknownName.firstNames(held) + ") stay unavailable until its voters "

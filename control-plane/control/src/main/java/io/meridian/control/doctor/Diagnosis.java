@@ -157,16 +157,7 @@ final class Diagnosis {
 
     private static Optional<Finding> ofVoters(ClusterDiagnostics diagnostics, Group group, boolean hasLeader) {
         List<String> voters = ClusterDiagnostics.names(group.voters());
-        String source = group.lineage().getEpoch().getSource();
-        if (!hasLeader && diagnostics.unresponsive().containsKey(source)) {
-            return Optional.of(new Finding(
-                    Severity.CRITICAL,
-                    "no-leader",
-                    "it accepts no writes: its failover continues from node " + source + ", which does not respond",
-                    "Start node " + source + ", and keep its data: it may have the only current copy. If it is gone,"
-                            + " 'meridian admin failover --group " + group.id() + " --to REGION --supersede --dry-run'"
-                            + " shows whether another replica can take over. If none can, restore a backup."));
-        }
+
         if (!hasLeader) {
             long answering =
                     voters.stream().filter(diagnostics.reports()::containsKey).count();
@@ -188,7 +179,8 @@ final class Diagnosis {
                                             + " --to REGION --dry-run' shows what a failover would lose: see "
                                             + "docs/runbooks.md#a-lost-region."
                                     : "A majority of the voters must be running and able to reach each other: "
-                                            + "fix the problems reported for them. An election takes a few seconds."));
+                                            + "fix the problems reported for them. An election takes a few seconds."
+                                            + adviceDuringChange(diagnostics, group)));
         }
         List<String> healthy = diagnostics.healthyVoters(group);
         int spare = healthy.size() - ClusterDiagnostics.majority(group);
@@ -210,6 +202,19 @@ final class Diagnosis {
                 "only %d of its %d voters are healthy; unhealthy: %s"
                         .formatted(healthy.size(), voters.size(), String.join(", ", unhealthy)),
                 "Do not restart another voter of the group until these are back: writes would stop."));
+    }
+
+    /** The topology names the voters that a change aims for, but an election needs those in the group's log. */
+    private static String adviceDuringChange(ClusterDiagnostics diagnostics, Group group) {
+        String source = group.lineage().getEpoch().getSource();
+        if (!diagnostics.topology().isChanging() && source.isEmpty()) {
+            return "";
+        }
+        return " During a change, the group may have other voters than are counted here"
+                + (source.isEmpty() ? "" : ", and its failover continues from node " + source)
+                + ": start all nodes, and keep their data. If a voter or its disk is gone, see"
+                + " 'meridian admin failover --group "
+                + group.id() + " --to REGION --supersede --dry-run' and docs/runbooks.md#a-stuck-membership-change.";
     }
 
     private static Optional<Finding> ofReplica(ReplicaDiagnostics replica, boolean hasLeader) {
