@@ -14,13 +14,16 @@ import io.meridian.simulation.network.Host;
 import io.meridian.simulation.network.Network;
 import io.meridian.simulation.plan.Shape;
 import io.meridian.simulation.runtime.Scheduler;
+import io.meridian.store.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -244,6 +247,24 @@ public final class Cluster {
                 .filter(machine -> machine.isEnabled() && !machine.isHeld())
                 .count();
         return 2 * up > group.voters().size();
+    }
+
+    /** Whether most voters in a group's newest log are running. During a change, the topology names others. */
+    public boolean hasLoggedMajority(String group) {
+        Map<String, Replica> running = new TreeMap<>();
+        for (Machine machine : serving()) {
+            machine.node()
+                    .flatMap(node -> node.serving().store().replica(group))
+                    .filter(replica -> !replica.members().report(false).getIsStopped())
+                    .ifPresent(replica -> running.put(machine.name(), replica));
+        }
+        running.values().removeIf(replica -> !replica.members().report(false).getVotes());
+        return running.values().stream()
+                .max(Comparator.comparingLong(Replica::appliedIndex))
+                .map(newest -> newest.members().otherVoters())
+                .filter(others ->
+                        2 * (1 + others.stream().filter(running::containsKey).count()) > 1 + others.size())
+                .isPresent();
     }
 
     /** The regions in which a group has replicas; none if no running node knows it. */

@@ -216,8 +216,10 @@ public final class Recovery {
         boolean isVoterGone = gone.isPresent() || cluster.machines().stream().anyMatch(Machine::hasLostDisk);
         if (problems.stream()
                 .filter(problem -> problem.check().equals("no-leader"))
-                .filter(problem ->
-                        history.hasFailover() || (isVoterGone && problem.text().contains("--supersede")))
+                .filter(problem -> history.hasFailover()
+                        || (isVoterGone
+                                && problem.text().contains("--supersede")
+                                && !cluster.hasLoggedMajority(problem.group())))
                 .anyMatch(this::failOverAgain)) {
             return true;
         }
@@ -271,6 +273,9 @@ public final class Recovery {
         Admin.Reply dryRun = admin.run(node, command + " dry-run", COMMAND_TIMEOUT);
         if (!dryRun.isDone()) {
             return dryRun.message().contains("no responding node has a replica") && repairSource(problem);
+        }
+        if (!history.hasFailover() && dryRun.message().contains("THEY ARE LOST")) {
+            throw Invariant.LAST_COPY.violated("only a voter is lost, and " + dryRun.message());
         }
         history.beginFailover();
         return admin.run(node, command + " accept-loss", COMMAND_TIMEOUT).hasBegun();

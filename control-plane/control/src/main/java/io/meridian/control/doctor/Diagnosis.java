@@ -177,7 +177,7 @@ final class Diagnosis {
                                     ? "No voter responds. If they will be back soon, wait: that loses nothing. "
                                             + "If their region is lost, 'meridian admin failover --from " + group.home()
                                             + " --to REGION --dry-run' shows what a failover would lose: see "
-                                            + "docs/runbooks.md#a-lost-region."
+                                            + "docs/runbooks.md#a-lost-region." + adviceDuringChange(diagnostics, group)
                                     : "A majority of the voters must be running and able to reach each other: "
                                             + "fix the problems reported for them. An election takes a few seconds."
                                             + adviceDuringChange(diagnostics, group)));
