@@ -85,7 +85,9 @@ public record Database(
         return new Database(
                 record.getName(),
                 record.getId(),
-                new Placement(GroupId.parse(record.getFirstGroup())),
+                new Placement(
+                        GroupId.parse(record.getFirstGroup()),
+                        Optional.of(Survival.of(record.getPlacement().getSurvivesRegion()))),
                 Consistency.parse(record.getRespConsistency()),
                 Consistency.parse(record.getRestConsistency()),
                 ifSet(limits.hasMemoryBytes(), limits.getMemoryBytes()),

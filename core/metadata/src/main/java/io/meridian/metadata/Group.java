@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param id names the region in which the group was created
  * @param home the region of its leader, which has all or some of the voters
  * @param regions the regions that have learners, including its home; empty for all regions
+ * @param survivesRegion whether the cluster keeps its voters in three regions, as far as it can
  */
 public record Group(
         GroupId id,
@@ -21,7 +22,11 @@ public record Group(
         List<NodeId> learners,
         Lineage lineage,
         Set<RegionId> regions,
-        Tenancy tenancy) {
+        Tenancy tenancy,
+        boolean survivesRegion) {
+    /** Stands in place of a database's UUID in the tenancy of a metadata group that admits no database. */
+    static final String METADATA = "metadata";
+
     public Group {
         voters = List.copyOf(voters);
         learners = List.copyOf(learners);
@@ -44,13 +49,19 @@ public record Group(
     }
 
     public boolean isDedicated() {
-        return !tenancy.getDedicatedTo().isEmpty();
+        return !tenancy.getDedicatedTo().isEmpty() && !isOnlyForMetadata();
+    }
+
+    /** Whether this is the metadata group, and its databases are moved out so that they do not pay its latency. */
+    public boolean isOnlyForMetadata() {
+        return tenancy.getDedicatedTo().equals(METADATA);
     }
 
     /** Whether a database may enter this group. A configured database has an empty UUID. */
     public boolean admits(String uuid) {
         return !tenancy.getIsClosed()
-                && (!isDedicated() || tenancy.getDedicatedTo().equals(uuid));
+                && (tenancy.getDedicatedTo().isEmpty()
+                        || tenancy.getDedicatedTo().equals(uuid));
     }
 
     public boolean isVoter(NodeId node) {

@@ -35,7 +35,7 @@ public final class OnDemandEdits {
      * @param level the metadata group's feature level, which all nodes support. A move needs the same in its target
      * @param groupsMax the highest number of groups that may have been added on demand
      * @param reserved the names that restored groups are waiting for
-     * @param mayVote whether a node is available; a group can bootstrap only with all of its voters
+     * @param nodes tells which nodes are available; a group can bootstrap only with all of its voters
      * @param leaderOf the current leader of a group, which stays its leader if the balance allows that
      */
     public static Topology added(
@@ -44,19 +44,29 @@ public final class OnDemandEdits {
             int level,
             int groupsMax,
             Set<GroupId> reserved,
-            Predicate<NodeId> mayVote,
+            VoterSpread nodes,
             Function<GroupId, Optional<String>> leaderOf)
             throws RefusedException {
-        if (!hasRoom(now, groupsMax)) {
+        if (!spec.isUnrestricted() && !hasRoom(now, groupsMax)) {
             throw new RefusedException(limitReached(groupsMax));
         }
         GroupId id = TopologyEdit.freeGroupId(now, spec.home(), reserved);
-        return new Topology(withGroup(now, id, spec, level, mayVote, leaderOf).build());
+        List<NodeId> voters = spec.survivesRegion()
+                ? nodes.choose(now, spec)
+                        .orElseThrow(() -> new RefusedException("too few regions have a node that is up"))
+                : votersAt(now, spec.home(), nodes.isReachable());
+        return new Topology(withGroup(now, id, spec, level, voters, nodes.isReachable(), leaderOf)
+                .build());
+    }
+
+    private static List<NodeId> votersAt(Topology now, RegionId home, Predicate<NodeId> mayVote)
+            throws RefusedException {
+        return new TopologyEdit(now).choose(home, VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, mayVote);
     }
 
     /**
      * Adds a starting group for a restored state, whatever the limit of groups, and stores the layouts of its
-     * databases.
+     * databases. Only its home region has the state, so its voters are spread later if it survives a region.
      *
      * @param hasState whether a node is available and has that state
      */
@@ -74,8 +84,14 @@ public final class OnDemandEdits {
         TopologyRecord.Builder next = withGroup(
                 now,
                 id,
-                new GroupSpec(id.home(), regions, restored.getDedicatedTo()),
+                new GroupSpec(
+                        id.home(),
+                        regions,
+                        restored.getDedicatedTo(),
+                        restored.getSurvivesRegion(),
+                        restored.getRegionsCount() == 0),
                 FeatureLevels.LEVEL_3,
+                votersAt(now, id.home(), hasState),
                 hasState,
                 leaderOf);
         next.getGroupsBuilderList().getLast().getLineageBuilder().setRestoredDigest(restored.getDigest());
@@ -95,13 +111,15 @@ public final class OnDemandEdits {
             GroupId id,
             GroupSpec spec,
             int level,
+            List<NodeId> voters,
             Predicate<NodeId> mayVote,
-            Function<GroupId, Optional<String>> leaderOf)
-            throws RefusedException {
-        List<NodeId> voters =
-                new TopologyEdit(now).choose(spec.home(), VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, mayVote);
+            Function<GroupId, Optional<String>> leaderOf) {
         GroupRecord.Builder group = Topology.newGroup(id, voters, now.version() + 1).toBuilder()
-                .addAllRegions(spec.regions().stream().map(RegionId::name).toList())
+                .addAllRegions(
+                        spec.isUnrestricted()
+                                ? List.of()
+                                : spec.regions().stream().map(RegionId::name).toList())
+                .setSurvivesRegion(spec.survivesRegion())
                 .setTenancy(Tenancy.newBuilder().setIsOnDemand(true).setDedicatedTo(spec.dedicatedTo()));
         group.getLineageBuilder().setInitialLevel(level);
         int wanted = Math.min(
@@ -137,10 +155,10 @@ public final class OnDemandEdits {
                 + " placement.groups-max";
     }
 
-    /** Whether another group may be added on demand. */
+    /** Whether another group may be added on demand. Unrestricted ones do not count: a region needs at most two. */
     public static boolean hasRoom(Topology now, int groupsMax) {
         return now.groups().stream()
-                        .filter(group -> group.tenancy().getIsOnDemand())
+                        .filter(group -> group.tenancy().getIsOnDemand() && group.isRestricted())
                         .count()
                 < groupsMax;
     }

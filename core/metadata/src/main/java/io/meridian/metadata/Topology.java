@@ -101,7 +101,8 @@ public final class Topology {
                             learners,
                             group.getLineage(),
                             regions,
-                            group.getTenancy()));
+                            group.getTenancy(),
+                            group.getSurvivesRegion()));
             voters.stream()
                     .filter(voter -> voter.name().equals(group.getLeader()))
                     .forEach(leader -> leaders.put(id, leader));
@@ -236,7 +237,10 @@ public final class Topology {
 
     /** Whether several groups are named after a region, so that its nodes share the votes among them. */
     public boolean hasSeveralGroups(RegionId region) {
-        return groups.keySet().stream().filter(id -> id.home().equals(region)).count() > 1;
+        return groups.values().stream()
+                        .filter(group -> group.id().home().equals(region) && !keepsSpread(group))
+                        .count()
+                > 1;
     }
 
     /** Whether the last requested change is still in progress. */
@@ -299,6 +303,16 @@ public final class Topology {
             layouts = known;
         }
         return known;
+    }
+
+    /** Whether a group has a voter outside its home region. */
+    public boolean spansRegions(Group group) {
+        return group.voters().stream().anyMatch(voter -> !node(voter).region().equals(group.home()));
+    }
+
+    /** Whether {@link VoterSpread} has chosen a group's voters, so that it also chooses their replacements. */
+    public boolean keepsSpread(Group group) {
+        return group.survivesRegion() && spansRegions(group);
     }
 
     /** The regions of this topology that a group covers, sorted. */

@@ -43,6 +43,7 @@ public final class TopologyEdit {
 
     private final Topology before;
     private final TopologyRecord.Builder next;
+    private final VoterSpread spread;
     private final Set<String> awaited = new TreeSet<>();
     private long version;
     // Whether this edit resumes a removal that a failover interrupted.
@@ -56,6 +57,12 @@ public final class TopologyEdit {
     }
 
     public TopologyEdit(Topology before) {
+        this(before, VoterSpread.ofAnyNodes());
+    }
+
+    /** @param spread chooses the voters of the groups that survive a region */
+    public TopologyEdit(Topology before, VoterSpread spread) {
+        this.spread = spread;
         this.before = before;
         this.next = before.record().toBuilder();
         this.version = before.version() + 1;
@@ -191,9 +198,31 @@ public final class TopologyEdit {
     /** Removes a node, and passes its votes to other nodes like {@link #removeVotes}. */
     public void removeNode(NodeId node, Predicate<NodeId> isReachable) throws RefusedException {
         if (now().findNode(node).isPresent()) {
+            respreadWithout(node::equals);
             removeVotes(node, isReachable);
             resumes |= before.isLeaving(node) && !before.isChanging();
             node(node).setIsLeaving(true);
+        }
+    }
+
+    /** Replaces departing voters of the spread groups. A group that is left with two regions returns to its home. */
+    private void respreadWithout(Predicate<NodeId> departs) throws RefusedException {
+        for (Group group : now().groups()) {
+            if (group.voters().stream().anyMatch(departs) && now().keepsSpread(group)) {
+                Topology now = now();
+                changeVoters(
+                        group.id(),
+                        spread.choose(now, group, departs)
+                                .orElseGet(() -> new VoteBalancer(now)
+                                        .fewestFirst(group.home()).stream()
+                                                .filter(node -> !departs.test(node)
+                                                        && (group.isVoter(node)
+                                                                || spread.isReachable()
+                                                                        .test(node)))
+                                                .sorted(Comparator.comparing(node -> !group.isVoter(node)))
+                                                .limit(VoteBalancer.DEFAULT_VOTERS)
+                                                .toList()));
+            }
         }
     }
 
@@ -207,6 +236,18 @@ public final class TopologyEdit {
         RegionId region = new RegionId(node(node).getRegion());
         for (Group group : now().groups()) {
             if (!group.isVoter(node)) {
+                continue;
+            }
+            if (now().keepsSpread(group)) {
+                // With fewer voters, the cluster would promote the node again.
+                changeVoters(
+                        group.id(),
+                        spread.choose(now(), group, node::equals)
+                                .filter(voters ->
+                                        voters.size() >= group.voters().size())
+                                .orElseThrow(() -> new RefusedException("group " + group.id()
+                                        + " survives a region, and no other node can take the vote of " + node
+                                        + ": add or start one in " + region + ", or name another group with --group")));
                 continue;
             }
             Optional<NodeId> successor = new VoteBalancer(now())
@@ -228,7 +269,7 @@ public final class TopologyEdit {
      */
     public void assignVoteShare(NodeId node) throws RefusedException {
         RegionId region = new RegionId(node(node).getRegion());
-        Predicate<Group> isAtHome = group -> group.home().equals(region);
+        Predicate<Group> isAtHome = group -> group.home().equals(region) && !now().keepsSpread(group);
         for (Group group : now().groups()) {
             if (isAtHome.test(group) && group.voters().size() < VoteBalancer.DEFAULT_VOTERS) {
                 vote(group.id(), node, true);
@@ -322,6 +363,7 @@ public final class TopologyEdit {
             }
             Tombstones.removeGroup(next, now().groups().indexOf(group));
         }
+        respreadWithout(node -> before.node(node).region().equals(region));
         for (NodeAddress node : now().nodesOf(region)) {
             removeNode(node.id());
         }
@@ -389,17 +431,62 @@ public final class TopologyEdit {
         Group present = now().group(id);
         Comparator<NodeId> bestFirst = Comparator.<NodeId, Boolean>comparing(node -> !present.isVoter(node))
                 .thenComparing(node -> !present.isOn(node));
-        group.setHome(to.name());
-        if (present.isRestricted()) {
-            // The old home stays one of its regions, so that the group can be switched back without a copy.
-            setRegions(id, present.regions());
-        }
-        int count =
-                Math.max(VoteBalancer.DEFAULT_VOTERS, Math.max(present.voters().size(), group.getWantedVoters()));
+        setHome(present, to);
+        int count = present.survivesRegion()
+                ? VoteBalancer.DEFAULT_VOTERS
+                : Math.max(
+                        VoteBalancer.DEFAULT_VOTERS, Math.max(present.voters().size(), group.getWantedVoters()));
         setVoters(id, choose(to, count, bestFirst, isReachable));
         int wanted = Math.min(count, new VoteBalancer(now()).fewestFirst(to).size());
         if (group.getVotersCount() < wanted) {
             group.setWantedVoters(wanted);
+        }
+    }
+
+    private void setHome(Group group, RegionId to) throws RefusedException {
+        group(group.id()).setHome(to.name());
+        if (group.isRestricted()) {
+            // The old home stays one of its regions, so that the group can be switched back without a copy.
+            setRegions(group.id(), group.regions());
+        }
+    }
+
+    /** Makes a group survive a region, with this home. The caller must check for feature level 4. */
+    public void spread(GroupId id, RegionId home) throws RefusedException {
+        if (before.nodesOf(home).isEmpty()) {
+            throw new RefusedException(UnknownName.region(home, before));
+        }
+        group(id).setSurvivesRegion(true);
+        setHome(now().group(id), home);
+        Topology now = now();
+        setVoters(
+                id,
+                spread.choose(now, now.group(id), _ -> false)
+                        .filter(voters -> spread.isReachable().test(voters.getFirst()))
+                        .orElseThrow(() -> new RefusedException("group " + id + " needs voters in " + home
+                                + " and two other regions, and too few of their nodes respond: see 'admin doctor'")));
+    }
+
+    /** Gives a dedicated group the home, regions and voters of another kind. */
+    public void place(GroupId id, GroupSpec spec) throws RefusedException {
+        Group group = now().group(id);
+        if (!spec.survivesRegion() && (group.survivesRegion() || !group.home().equals(spec.home()))) {
+            moveHome(id, spec.home(), spread.isReachable());
+        }
+        group(id).setHome(spec.home().name()).clearSurvivesRegion();
+        setRegions(id, spec.regions());
+        if (spec.survivesRegion()) {
+            spread(id, spec.home());
+        }
+    }
+
+    /** Sets whether the cluster moves the databases out of the metadata group, and then keeps its voters spread. */
+    public void keepMetadataSpread(boolean isKept) {
+        GroupRecord.Builder group = next.getGroupsBuilder(now().groups().indexOf(now().metadataGroup()));
+        if (isKept) {
+            group.setSurvivesRegion(true).getTenancyBuilder().setDedicatedTo(Group.METADATA);
+        } else {
+            group.clearSurvivesRegion().clearTenancy();
         }
     }
 

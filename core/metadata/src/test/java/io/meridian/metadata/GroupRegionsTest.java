@@ -42,7 +42,13 @@ final class GroupRegionsTest {
     private static Topology starting(Topology before, Predicate<NodeId> mayVote, RegionId... others)
             throws RefusedException {
         return OnDemandEdits.added(
-                before, new GroupSpec(US, Set.of(others), ""), 3, 2, Set.of(), mayVote, _ -> Optional.of("us-2"));
+                before,
+                new GroupSpec(US, Set.of(others), ""),
+                3,
+                2,
+                Set.of(),
+                new VoterSpread(mayVote, new RoundTrips()),
+                _ -> Optional.of("us-2"));
     }
 
     private static Topology withGroup(Topology before, RegionId... others) throws RefusedException {
