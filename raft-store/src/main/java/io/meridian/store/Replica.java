@@ -342,6 +342,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return raft.configuration().desired();
     }
 
+    /** On a leader: whether another node's voter keeps up. */
+    public boolean keepsUp(String node) {
+        return followers.keepsUp(node);
+    }
+
     public Members members() {
         return members;
     }

@@ -11,6 +11,7 @@ import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.read.ProbeLink;
 import io.meridian.store.time.ClockOffset;
+import io.meridian.store.transport.PeerRegions;
 import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class StalenessProbe implements AutoCloseable {
     private final PeerIdentity self;
     private final PeerChannels channels;
+    private final PeerRegions regions;
     private final NodeClock clock;
     private final DiskSpace disk;
     private final Map<String, Replica> replicas;
@@ -35,7 +37,13 @@ final class StalenessProbe implements AutoCloseable {
 
     /** @param replicas a live map of the node's replicas, by group */
     StalenessProbe(
-            PeerIdentity self, PeerChannels channels, NodeClock clock, DiskSpace disk, Map<String, Replica> replicas) {
+            PeerIdentity self,
+            PeerChannels channels,
+            PeerRegions regions,
+            NodeClock clock,
+            DiskSpace disk,
+            Map<String, Replica> replicas) {
+        this.regions = regions;
         this.self = self;
         this.channels = channels;
         this.clock = clock;
@@ -63,9 +71,15 @@ final class StalenessProbe implements AutoCloseable {
         List<PeerMemory.ReplicaMemory> held = memoryOf(replicas.values());
         ledBy.forEach((leader, followers) -> {
             if (!isClosed) {
-                links.computeIfAbsent(leader, node -> new ProbeLink(self, node, channels, clock, this::onAnswer))
-                        .probe(question(leader, followers, held), times(followers));
+                links.computeIfAbsent(leader, this::linkTo).probe(question(leader, followers, held), times(followers));
             }
+        });
+    }
+
+    private ProbeLink linkTo(String node) {
+        return new ProbeLink(self, node, channels, clock, (answer, askedNanos, distance) -> {
+            regions.measured(node, (clock.nanos() - askedNanos) / 1_000);
+            onAnswer(answer, askedNanos, distance);
         });
     }
 

@@ -127,7 +127,7 @@ public final class Store implements AutoCloseable {
         this.diskMonitor = new DiskMonitor(options, disk, clock);
         this.diskWork = new PeriodicTask(environment.diskWork(), this::diskTick);
         this.spaceWork = new PeriodicTask(environment.spaceWork(), diskMonitor::checkSpace);
-        this.probe = new StalenessProbe(transport.self(), channels, clock, disk, replicas);
+        this.probe = new StalenessProbe(transport.self(), channels, transport.regions(), clock, disk, replicas);
         this.sleep = new SleepScheduler(
                 options.node(), commands.values(), disk, () -> memoryRules().bytesMax(), walkMemory::heapBytes, clock);
         this.memory = new MemoryBudget(
@@ -400,6 +400,11 @@ public final class Store implements AutoCloseable {
     /** Whether messages can be sent to another node now. */
     public boolean isConnected(String node) {
         return transport.isConnected(node);
+    }
+
+    /** See {@link PeerRegions#roundTripMicros}. */
+    public Map<String, Long> roundTripMicros() {
+        return transport.regions().roundTripMicros();
     }
 
     /** The free bytes on the node's disk, as of the last check. */

@@ -212,6 +212,30 @@ public final class Evictions {
         return !canEvict || left + slack >= bytes;
     }
 
+    /** Whether this many bytes may be in flight at once, although they all name the same keys for eviction. */
+    public boolean hasRoomFor(long bytes) {
+        return bytes <= immediateBytesMax;
+    }
+
+    /** Builds the sections that bound what many entries in flight allocate together. Takes the state's shared lock. */
+    public List<Section> ceilingsFor(Proposal proposal) {
+        SortedMap<Integer, Long> bytes = new TreeMap<>();
+        if (!memory.hasSingleLimit()) {
+            proposal.batches.forEach(waiting -> addWritten(waiting, bytes));
+        }
+        List<Section> sections = new ArrayList<>();
+        state.inspect(group -> {
+            long left = freeBytes();
+            for (int database : bytes.keySet()) {
+                long headroom = memory.bytesUntilOverdrawn(database, group.usedBytes(database), left);
+                sections.add(new Section.MemoryCeiling(database, group.memoryBytes(database) + Math.max(0, headroom)));
+            }
+            sections.add(new Section.MemoryCeiling(
+                    Section.Overdrawn.ALL, group.memoryBytes() + Math.max(0, memory.bytesUntilOverdrawn(left))));
+        });
+        return sections;
+    }
+
     /** Keeps a single script from taking the room that its database must leave to others. */
     private void limitOverdraft(int database, long used, long left, List<Section> sections) {
         long bytes = (memory.bytesUntilFarOverShare(used, freeBytes()) - Math.max(0, left)) / entriesInFlightMax;

@@ -4,11 +4,11 @@ package io.meridian.store.leader;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.meridian.store.raft.RaftConfiguration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Tracks, for the leader, which other voters keep up: only those count towards a majority and can lead next.
  *
  * <p>A node may be connected while its replica has stopped or spends minutes installing a snapshot. Store timer thread
- * only.
+ * only, except for {@link #keepsUp}.
  */
 public final class Followers {
     private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
@@ -33,11 +33,11 @@ public final class Followers {
     private final ToLongFunction<PeerId> acknowledged;
     private final Predicate<String> isConnected;
     private final long timeoutNanos;
-    private final Map<PeerId, Mark> marks = new HashMap<>();
+    private final Map<PeerId, Mark> marks = new ConcurrentHashMap<>();
     private final Set<PeerId> caughtUp = new HashSet<>();
     // The last log index at the previous tick.
     private long lastIndex;
-    private long tickedNanos;
+    private volatile long tickedNanos;
 
     /** The last log index at some time. A voter gets a new mark once it has acknowledged the previous one. */
     private record Mark(long index, long setNanos) {}
@@ -78,7 +78,11 @@ public final class Followers {
                 if (last != null && held > 0 && held >= last.index()) {
                     marks.put(voter, next);
                 }
-                if (held > 0 && held >= lastIndex) {
+                // Under load, a voter in another region always lacks the entries of a round trip.
+                boolean isCloseBehind = configuration.isRemote(voter)
+                        && last != null
+                        && nowNanos - last.setNanos() < timeoutNanos / TIMEOUT_TIMEOUTS;
+                if (held > 0 && (held >= lastIndex || isCloseBehind)) {
                     caughtUp.add(voter);
                 }
             }
@@ -92,7 +96,7 @@ public final class Followers {
     /**
      * Whether a node's voter has answered within the lease and lacks only entries added since the last tick.
      * Transferring leadership to it would stall the group for at most one tick's worth of writes, however large the
-     * entries are.
+     * entries are. A voter in another region may lag by an election timeout.
      */
     boolean isCaughtUp(String name) {
         return caughtUp.contains(configuration.replicaOn(name));

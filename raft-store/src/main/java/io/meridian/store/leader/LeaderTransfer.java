@@ -12,6 +12,7 @@ import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.membership.Members;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.raft.RaftMember;
+import io.meridian.store.transport.PeerRegions;
 import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.Optional;
@@ -94,9 +95,20 @@ public final class LeaderTransfer {
             Batcher batcher,
             RaftMember raft,
             Leadership leadership) {
+        PeerRegions regions = context.transport().regions();
+        HomeReturn home = new HomeReturn(
+                context.node(),
+                regions::areTogether,
+                voter -> followers.isCaughtUp(voter) && !peerDisks.shouldNotLead(voter),
+                context.tuning().electionTimeoutMillis() * 1_000_000L);
         TransfereeSelector selector = new TransfereeSelector(
                 members::otherVoters,
-                members::preferredLeader,
+                () -> home.tick(
+                        members.preferredLeader(),
+                        leadership.leader(),
+                        members.otherVoters(),
+                        context.clock().nanos()),
+                regions::isRemote,
                 context.disk(),
                 peerDisks,
                 context.transport()::isConnected,
@@ -129,6 +141,8 @@ public final class LeaderTransfer {
 
     /** Starts a transfer when one is due. Call it on every tick; it does not block. */
     public void tick() {
+        // Also on a follower, where the selector only watches the leaders.
+        Optional<TransfereeSelector.Transferee> transferee = selector.get();
         // During an attempt this node does not lead either, but neither does any other.
         if (otherLeads()) {
             // That voter may be down or lagging by the time this node leads again.
@@ -137,7 +151,7 @@ public final class LeaderTransfer {
             return;
         }
         bestNow = best.get();
-        Optional<TransfereeSelector.Transferee> transferee = selector.get();
+
         String now = transferee.map(TransfereeSelector.Transferee::reason).orElse("");
         if (!now.equals(reason)) {
             // Failed attempts for a different reason must not delay this one.

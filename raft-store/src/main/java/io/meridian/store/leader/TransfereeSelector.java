@@ -14,6 +14,7 @@ import java.util.function.ToLongFunction;
 final class TransfereeSelector {
     private final Supplier<List<String>> others;
     private final Supplier<Optional<String>> preferred;
+    private final Predicate<String> isRemote;
     private final DiskSpace disk;
     private final PeerDisks peerDisks;
     private final Predicate<String> isRunning;
@@ -30,6 +31,7 @@ final class TransfereeSelector {
     /**
      * @param others the group's other voters
      * @param preferred the preferred leader; empty if there is none, or if it is this node
+     * @param isRemote whether a node is in another region
      * @param isRunning whether a node is running. Its voter may lag far behind, or not hear from this leader because
      *     the leader's disk hangs, and still follow the next one
      * @param keepsUp whether a node's voter keeps up; see {@link Followers}
@@ -38,6 +40,7 @@ final class TransfereeSelector {
     TransfereeSelector(
             Supplier<List<String>> others,
             Supplier<Optional<String>> preferred,
+            Predicate<String> isRemote,
             DiskSpace disk,
             PeerDisks peerDisks,
             Predicate<String> isRunning,
@@ -45,6 +48,7 @@ final class TransfereeSelector {
             ToLongFunction<String> acknowledged) {
         this.others = others;
         this.preferred = preferred;
+        this.isRemote = isRemote;
         this.disk = disk;
         this.peerDisks = peerDisks;
         this.isRunning = isRunning;
@@ -74,6 +78,7 @@ final class TransfereeSelector {
                 .filter(node -> isMajority(able) && keepsUp.test(node) && !peerDisks.refusesWrites(node))
                 // A node that will soon be low on space is chosen only as a last resort.
                 .max(Comparator.<String, Boolean>comparing(node -> !peerDisks.shouldNotLead(node))
+                        .thenComparing(node -> !isRemote.test(node))
                         .thenComparingLong(acknowledged));
     }
 

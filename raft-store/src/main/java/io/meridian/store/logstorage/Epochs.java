@@ -21,8 +21,8 @@ public final class Epochs {
     /** A replica that is more terms behind than this is copied from scratch. */
     private static final int TERMS_MAX = 8;
 
-    /** A leader has two entries of writes in flight at most; the rest allows for Raft's own entries. */
-    private static final int UNCOMMITTED_ENTRIES_MAX = 8;
+    /** A leader has 32 entries of writes in flight at most; the rest allows for Raft's own entries. */
+    private static final int UNCOMMITTED_ENTRIES_MAX = 40;
 
     /** Bounds what a failover adds to the topology. An entry usually has one batch for each busy event loop. */
     private static final int UNCOMMITTED_BATCHES_MAX = 1024;

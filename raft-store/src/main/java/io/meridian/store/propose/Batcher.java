@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Under load an entry fills while others are in flight, and lingers briefly where that pays off ({@link Linger}); a
  * lone batch is proposed immediately. {@link AdmissionQueue} decides which batches are admitted; they are proposed in
- * arrival order.
+ * arrival order. A group whose voters span regions keeps more entries in flight ({@link WanPipeline}).
  *
  * <p>Thread-safe. The lock is never held while an entry is built or a callback runs.
  */
@@ -48,6 +48,11 @@ public final class Batcher {
          * Whether keys must be evicted before this batch can be proposed. Called under the lock, so it must not block.
          */
         boolean mustEvictFor(PendingBatch first);
+
+        /** Whether a commit waits for another region, and this many bytes may be in flight. Must not block. */
+        default boolean mayPipelineOverWan(long bytes) {
+            return false;
+        }
 
         /** Builds the entry and submits it to Raft; its closure may run before this returns. One call at a time. */
         void propose(Proposal proposal, long term);
@@ -81,6 +86,7 @@ public final class Batcher {
     // All guarded by the lock.
     private final AdmissionQueue admission;
     private final Linger linger;
+    private final WanPipeline wan = new WanPipeline();
     private final ArrayDeque<Proposal> inFlight = new ArrayDeque<>();
     // Sections that the next entry carries before its batches, and actions to run after that entry.
     private final Set<Section> sections = new LinkedHashSet<>();
@@ -367,14 +373,18 @@ public final class Batcher {
                 && openingInFlight == null
                 && failedOpening == null
                 && !hasEvictionFailed
-                && (inFlight.isEmpty() || isWorthAnotherEntry());
+                && (inFlight.isEmpty() || isWorthAnotherEntry() || mayPipelineOverWan());
     }
 
     /** How long the queued batches should linger for more, in nanoseconds; 0 to propose now. */
     private long lingerNanos() {
+        if (!inFlight.isEmpty()) {
+            return isWorthAnotherEntry()
+                    ? 0
+                    : wan.waitNanos(admission.queuedCommands(), nodeClock.nanos() - inFlight.getLast().proposedNanos);
+        }
         PendingBatch first = admission.first();
-        boolean isLinger = inFlight.isEmpty()
-                && opening == null
+        boolean isLinger = opening == null
                 && first != null
                 && !first.isReadOnly()
                 && admission.queuedCommands() < ENOUGH_COMMANDS
@@ -404,6 +414,15 @@ public final class Batcher {
         Proposal last = inFlight.getLast();
         return inFlight.size() < tuning.entriesInFlightMax()
                 && admission.queuedCommands() >= Math.min(last.commands, ENOUGH_COMMANDS)
+                && last.evictsFor == null
+                && !last.mayBeRefused;
+    }
+
+    private boolean mayPipelineOverWan() {
+        Proposal last = inFlight.getLast();
+        return log.mayPipelineOverWan(admission.waitingBytes())
+                && inFlight.size() < WanPipeline.ENTRIES_MAX
+                && (admission.first() != null || !sections.isEmpty())
                 && last.evictsFor == null
                 && !last.mayBeRefused;
     }
@@ -452,6 +471,7 @@ public final class Batcher {
         proposal.proposedNanos = nodeClock.nanos();
         proposal.mayBeRefused = log.isDiskBehind();
         proposal.isDiskFull = admission.takesNoWrites();
+        proposal.isBehindMany = inFlight.size() >= tuning.entriesInFlightMax();
         inFlight.add(proposal);
         counters.proposals.increment();
         counters.batchCommands().add(proposal.commands);
@@ -471,8 +491,11 @@ public final class Batcher {
             }
             remove(proposal);
             linger.completed(proposal.commands, admission.queuedCommands(), nanos, now);
+            wan.completed(nanos);
             isAwaitedElsewhere |= proposal.hasForwarded;
-            isLast = inFlight.isEmpty() && !isNextEntryImminent();
+            // An entry that is in flight to another region would bring the commit index too late.
+            isLast =
+                    (inFlight.isEmpty() || (isAwaitedElsewhere && log.mayPipelineOverWan(0))) && !isNextEntryImminent();
             isAwaitedElsewhere &= !isLast;
         } finally {
             lock.unlock();

@@ -96,6 +96,9 @@ public final class Proposal implements Closure {
     /** Whether the leader refuses writes for lack of disk space. */
     public boolean isDiskFull;
 
+    /** Whether more entries are in flight than the free memory is divided among. */
+    public boolean isBehindMany;
+
     // Whether any batch is traced; only then are stage times measured.
     private boolean isTraced;
     private long claimedNanos;

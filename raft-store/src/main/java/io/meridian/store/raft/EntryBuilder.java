@@ -53,7 +53,7 @@ public final class EntryBuilder {
 
     /** Like {@link #build}; empty if keys may have to be evicted and an entry holds the group's lock for long. */
     Optional<Bytes> tryBuild(Proposal proposal) {
-        return memory.hasSingleLimit() && !evictions.needsHiddenLimits(proposal)
+        return memory.hasSingleLimit() && !evictions.needsHiddenLimits(proposal) && !proposal.isBehindMany
                 ? Optional.of(build(proposal))
                 : state.tryRead(_ -> build(proposal));
     }
@@ -95,6 +95,9 @@ public final class EntryBuilder {
         }
         List<Section> databaseSections = evictions.sectionsFor(proposal);
         databaseSections.forEach(writer::add);
+        if (proposal.isBehindMany) {
+            evictions.ceilingsFor(proposal).forEach(writer::add);
+        }
         // The sections cover either all databases that are written to, or none.
         boolean isAnyFull =
                 databaseSections.isEmpty() ? isFull : databaseSections.stream().anyMatch(EntryBuilder::marksFull);

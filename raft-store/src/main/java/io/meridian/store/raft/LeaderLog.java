@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.store.common.Callbacks;
@@ -66,6 +67,13 @@ public final class LeaderLog implements Batcher.Log {
     @Override
     public boolean mustEvictFor(PendingBatch first) {
         return evictions.mustEvictBefore(first);
+    }
+
+    @Override
+    public boolean mayPipelineOverWan(long bytes) {
+        return raft.configuration().hasRemoteVoters()
+                && state.groupLevel() >= FeatureLevels.LEVEL_4
+                && evictions.hasRoomFor(bytes);
     }
 
     @Override

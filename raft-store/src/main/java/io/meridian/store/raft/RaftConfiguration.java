@@ -7,6 +7,7 @@ import io.meridian.store.common.Membership;
 import io.meridian.store.transport.PeerTransport;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,11 +22,15 @@ public final class RaftConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(RaftConfiguration.class);
 
     private final String self;
+    private final Predicate<String> isRemote;
     private volatile Membership desired;
+    private volatile boolean hasRemoteVoters;
     private volatile List<PeerId> voters;
     private volatile List<PeerId> learners = List.of();
 
-    public RaftConfiguration(Membership desired, String self) {
+    /** @param isRemote whether a node is in another region */
+    public RaftConfiguration(Membership desired, String self, Predicate<String> isRemote) {
+        this.isRemote = isRemote;
         this.self = self;
         this.desired = desired;
         this.voters =
@@ -54,6 +59,17 @@ public final class RaftConfiguration {
             voters = List.copyOf(now);
             degradation().ifPresent(problem -> LOG.warn("this node {}", problem));
         }
+        hasRemoteVoters = voters.stream().anyMatch(this::isRemote);
+    }
+
+    /** Whether a replica is in another region than this node. */
+    public boolean isRemote(PeerId replica) {
+        return isRemote.test(replica.getIp());
+    }
+
+    /** Whether any current voter {@linkplain #isRemote is remote}. */
+    public boolean hasRemoteVoters() {
+        return hasRemoteVoters;
     }
 
     /**

@@ -104,7 +104,8 @@ public final class RaftMember implements Supplier<Node> {
         this.state = state;
         this.clock = context.clock();
         this.random = context.random();
-        this.configuration = new RaftConfiguration(membership, context.node());
+        this.configuration = new RaftConfiguration(
+                membership, context.node(), context.transport().regions()::isRemote);
         this.storage = new RaftStorage(new StorageOwner(), folder, context.disk(), configuration::shouldVote, clock);
         this.guard = new EntryGuard(
                 this,

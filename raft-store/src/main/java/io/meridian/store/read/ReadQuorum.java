@@ -103,8 +103,8 @@ public final class ReadQuorum implements ReadIndexes.Raft {
             return;
         }
         TermQuorum<PeerId> now = term < 0 ? null : termsOf(term);
-        if (now == null || now.isAlone()) {
-            // JRaft asks this replica's leader, or no one if this is the sole voter.
+        if (now == null || now.isAlone() || raft.configuration().hasRemoteVoters()) {
+            // JRaft asks this replica's leader, or as the leader all voters, so that the nearest regions decide.
             raft.get().readIndex(context, closure);
             return;
         }

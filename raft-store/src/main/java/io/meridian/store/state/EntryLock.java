@@ -83,6 +83,7 @@ final class EntryLock implements ReaderGate {
                 || section instanceof Section.ScriptLimit
                 || section instanceof Section.HiddenLimit
                 || section instanceof Section.OverdraftLimit
+                || section instanceof Section.MemoryCeiling
                 || section instanceof Section.Overdrawn
                 || section instanceof Section.Reserve
                 || section instanceof Section.Evicting;

@@ -7,15 +7,20 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which nodes are in other regions (initially none), and the traffic sent to them. Thread-safe. */
 public final class PeerRegions {
+    /** The shortest of this many round trips counts, because a busy node only ever adds to them. */
+    private static final int ROUND_TRIP_WINDOW = 100;
+
     private final String self;
     // Guarded by the monitor. A removed region stays, so that its counters never decrease.
     private final Map<String, RemoteRegion> byName = new HashMap<>();
@@ -34,6 +39,10 @@ public final class PeerRegions {
 
         final AtomicInteger relayed = new AtomicInteger();
         private volatile int nodes;
+        // The shortest round trip of the current and the previous window. Guarded by this object's monitor.
+        private long shortestMicros = Long.MAX_VALUE;
+        private long previousMicros = Long.MAX_VALUE;
+        private int samples;
 
         private RemoteRegion(String name) {
             this.name = name;
@@ -41,6 +50,19 @@ public final class PeerRegions {
 
         public String name() {
             return name;
+        }
+
+        private synchronized void measured(long micros) {
+            if (++samples == ROUND_TRIP_WINDOW) {
+                samples = 0;
+                previousMicros = shortestMicros;
+                shortestMicros = micros;
+            }
+            shortestMicros = Math.min(shortestMicros, micros);
+        }
+
+        private synchronized long roundTripMicros() {
+            return Math.min(shortestMicros, previousMicros);
         }
 
         /** The bytes of Raft messages sent to its nodes, after compression, excluding framing and TLS. */
@@ -110,6 +132,28 @@ public final class PeerRegions {
     /** Whether a node is known to be in another region. */
     public boolean isRemote(String node) {
         return byNode.containsKey(node);
+    }
+
+    /** Whether two nodes are in the same region. */
+    public boolean areTogether(String one, String other) {
+        Map<String, RemoteRegion> known = byNode;
+        return Objects.equals(known.get(one), known.get(other));
+    }
+
+    /** Records a round trip to a node. */
+    public void measured(String node, long micros) {
+        RemoteRegion region = byNode.get(node);
+        if (region != null) {
+            region.measured(micros);
+        }
+    }
+
+    /** By region: the recent round trip, if this node has followed a leader there. */
+    public Map<String, Long> roundTripMicros() {
+        return byNode.values().stream()
+                .distinct()
+                .filter(region -> region.roundTripMicros() != Long.MAX_VALUE)
+                .collect(Collectors.toMap(RemoteRegion::name, RemoteRegion::roundTripMicros));
     }
 
     /** Groups those of the nodes that are in other regions by the region's name. */

@@ -30,7 +30,7 @@ final class FollowersTest {
     private final Followers followers = new Followers(
             () -> isLeading,
             this::node,
-            new RaftConfiguration(new Membership("here/0", List.of("a", "b", "c"), List.of()), "a"),
+            new RaftConfiguration(new Membership("here/0", List.of("a", "b", "c"), List.of()), "a", "c"::equals),
             acknowledged::get,
             connected::contains,
             1_000);

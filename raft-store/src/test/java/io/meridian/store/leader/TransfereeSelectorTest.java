@@ -41,6 +41,7 @@ final class TransfereeSelectorTest {
         return new TransfereeSelector(
                 () -> List.of("b", "c", "d"),
                 () -> preferred,
+                _ -> false,
                 disk,
                 peerDisks,
                 there::contains,

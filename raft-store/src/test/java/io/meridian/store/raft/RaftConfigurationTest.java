@@ -15,7 +15,7 @@ final class RaftConfigurationTest {
     @Test
     void aConfigurationThatLacksVotersOfTheGroupIsReported() {
         RaftConfiguration configuration =
-                new RaftConfiguration(new Membership("here/0", List.of("a"), List.of("far")), "a");
+                new RaftConfiguration(new Membership("here/0", List.of("a"), List.of("far")), "a", "far"::equals);
         assertThat(configuration.degradation()).isEmpty();
 
         configuration.update(new Configuration(

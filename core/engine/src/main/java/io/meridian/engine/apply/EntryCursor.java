@@ -159,6 +159,19 @@ public final class EntryCursor {
                         state.keys().budget().setOverdraftLimit(limit.database(), limit.bytes());
                         yield NONE;
                     }
+                    case Section.MemoryCeiling all
+                    when all.database() == Section.Overdrawn.ALL -> {
+                        if (state.memoryBytes() > all.bytes()) {
+                            state.keys().budget().exhaustAll();
+                        }
+                        yield NONE;
+                    }
+                    case Section.MemoryCeiling one -> {
+                        if (state.memoryBytes(one.database()) > one.bytes()) {
+                            state.keys().budget().exhaust(one.database());
+                        }
+                        yield NONE;
+                    }
                     case Section.DiskFull _ -> {
                         state.keys().markDiskFull();
                         yield NONE;

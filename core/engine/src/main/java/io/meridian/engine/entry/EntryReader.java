@@ -106,6 +106,8 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
             case EntryWriter.SCRIPT_LIMIT -> new Section.ScriptLimit(database(in), in.varint(), in.u8() == 1);
             case EntryWriter.HIDDEN_LIMIT -> new Section.HiddenLimit(database(in), in.varint());
             case EntryWriter.OVERDRAFT_LIMIT -> new Section.OverdraftLimit(database(in), in.varint());
+            case EntryWriter.MEMORY_CEILING -> new Section.MemoryCeiling(database(in), in.varint());
+            case EntryWriter.ALL_MEMORY_CEILING -> new Section.MemoryCeiling(Section.Overdrawn.ALL, in.varint());
             case EntryWriter.EVICT -> evict(in);
             default -> throw NewerVersionException.unknown("a section of kind " + kind);
         };

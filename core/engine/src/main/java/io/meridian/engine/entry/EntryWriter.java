@@ -34,6 +34,8 @@ import java.util.zip.CRC32C;
  *         | 20 database:varint steps:varint overdrawn:u8          a database's step limit
  *         | 21 database:varint bytes:varint                         the limit of a database's hidden keys
  *         | 22 database:varint bytes:varint                         the limit of a database's overdraft
+ *         | 23 database:varint bytes:varint                         the size above which a database is overdrawn
+ *         | 24 bytes:varint                                         the same for all databases together
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
  * </pre>
  */
@@ -61,6 +63,8 @@ public final class EntryWriter {
     static final int SCRIPT_LIMIT = 20;
     static final int HIDDEN_LIMIT = 21;
     static final int OVERDRAFT_LIMIT = 22;
+    static final int MEMORY_CEILING = 23;
+    static final int ALL_MEMORY_CEILING = 24;
 
     /** The offset of the checksum, which covers the format byte and everything from BODY_AT on. */
     static final int CRC_AT = 1;
@@ -177,6 +181,16 @@ public final class EntryWriter {
                 out.u8(OVERDRAFT_LIMIT);
                 out.varint(limit.database());
                 out.varint(limit.bytes());
+            }
+            case Section.MemoryCeiling all
+            when all.database() == Section.Overdrawn.ALL -> {
+                out.u8(ALL_MEMORY_CEILING);
+                out.varint(all.bytes());
+            }
+            case Section.MemoryCeiling one -> {
+                out.u8(MEMORY_CEILING);
+                out.varint(one.database());
+                out.varint(one.bytes());
             }
             case Section.Evicting evicting -> {
                 out.u8(EVICTING);

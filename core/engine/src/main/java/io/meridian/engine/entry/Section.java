@@ -55,6 +55,13 @@ public sealed interface Section {
     record OverdraftLimit(int database, long bytes) implements Section {}
 
     /**
+     * Makes a database, or {@link Overdrawn#ALL}, full and {@link Overdrawn} if it is larger than this when the entry
+     * begins. The leader cannot know what the entries in flight allocate. It follows the entry's budgets. Needs feature
+     * level 4.
+     */
+    record MemoryCeiling(int database, long bytes) implements Section {}
+
+    /**
      * Says that the leader refuses writes for lack of disk space. Keys still expire and may be deleted, so change feeds
      * are suspended. It precedes the entry's other sections. Needs feature level 3.
      */

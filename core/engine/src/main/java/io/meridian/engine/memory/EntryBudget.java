@@ -198,6 +198,22 @@ public final class EntryBudget {
         areAllOverdrawn = true;
     }
 
+    /** Withdraws a database's budget and reserve, and marks it as overdrawn. */
+    public void exhaust(int databaseId) {
+        databaseBudgets.put(databaseId, new Budget(0));
+        inReserve.remove(databaseId);
+        markOverdrawn(databaseId);
+    }
+
+    /** The same for all databases. */
+    public void exhaustAll() {
+        databaseBudgets.clear();
+        setLimit(0);
+        inReserve.clear();
+        areAllInReserve = false;
+        markAllOverdrawn();
+    }
+
     /** Lets an overdrawn database's scripts still get an overdraft in this entry. */
     public void markInReserve(int databaseId) {
         inReserve.add(databaseId);
