@@ -44,6 +44,16 @@ public record ClusterPlan(List<String> regions, int nodesPerRegion, int groups, 
         return with("kafka:\n  managed-disk-bytes-max: 4GiB");
     }
 
+    /** Most tests name the groups of their databases, so none leaves the metadata group unless the plan says so. */
+    String settingsWithDefaults() {
+        if (settings.contains("spread-metadata") || regions.size() < 3) {
+            return settings;
+        }
+        return settings.contains("placement: {")
+                ? settings.replace("placement: {", "placement: {spread-metadata: false, ")
+                : "placement: {spread-metadata: false}\n" + settings;
+    }
+
     boolean hasKafka() {
         return settings.lines().anyMatch("kafka:"::equals);
     }

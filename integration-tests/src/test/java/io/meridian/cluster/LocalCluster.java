@@ -266,7 +266,7 @@ public final class LocalCluster implements AutoCloseable {
                             group, 100 * plan.groups() + group, plan.regions().getFirst(), token("in-" + group)));
         }
         return edits.getOrDefault(name, UnaryOperator.identity())
-                .apply(yaml.append(plan.settings()).toString());
+                .apply(yaml.append(plan.settingsWithDefaults()).toString());
     }
 
     /** Edits one node's configuration file, effective from its next start. */

@@ -67,7 +67,7 @@ final class PlacementIT {
         assertThat(placements.groupOf(neighbour)).isEqualTo(placements.groupOf(homeOnly));
         placements.awaitHolders(placements.groupOf(homeOnly), "eu-1");
         placements.awaitHolders(placements.groupOf(two), "us-1", "eu-1");
-        assertThat(placements.locationOf(two)).isEqualTo(new Location("eu", List.of("us"), false, ""));
+        assertThat(placements.locationOf(two)).isEqualTo(new Location("eu", List.of("us"), false, false, ""));
         for (Tenant tenant : List.of(homeOnly, two)) {
             for (String node : cluster.plan().nodes()) {
                 try (Client client = tenants.client(node, tenant)) {
@@ -103,7 +103,7 @@ final class PlacementIT {
             placements.setReadRegions(tenant, "ap");
 
             assertThat(placements.locationOf(tenant).modifyingState()).isNotEmpty();
-            assertThat(placements.awaitPlaced(tenant)).isEqualTo(new Location("us", List.of("ap"), false, ""));
+            assertThat(placements.awaitPlaced(tenant)).isEqualTo(new Location("us", List.of("ap"), false, false, ""));
             far.awaitMore();
             String lengths = "[" + home.finish() + ", " + far.finish() + "]";
             assertThat(run("us-1", tenant, "EVAL \"return {redis.call('llen','home'),redis.call('llen','far')}\" 0"))
@@ -125,7 +125,7 @@ final class PlacementIT {
                 .contains("dedicated to another database");
         try (Appender writer = new Appender(() -> tenants.client("eu-1", alone), "list")) {
             placements.change(alone, placement -> placement.setHome("us").clearReadRegions());
-            assertThat(placements.awaitPlaced(alone)).isEqualTo(new Location("us", List.of(), true, ""));
+            assertThat(placements.awaitPlaced(alone)).isEqualTo(new Location("us", List.of(), true, false, ""));
             writer.awaitMore();
             assertThat(writer.finish()).isEqualTo(run("us-1", alone, "LLEN list"));
         }
@@ -191,10 +191,10 @@ final class PlacementIT {
     void anOperatorsMoveIsNotUndone() {
         Tenant tenant = placements.create("steered", "us", "eu", "ap");
         operator.runUntilDone("us-1", "move-database?run=1&to=ap&name=" + tenant.name());
-        assertThat(placements.awaitPlaced(tenant)).isEqualTo(new Location("ap", List.of("eu", "us"), false, ""));
+        assertThat(placements.awaitPlaced(tenant)).isEqualTo(new Location("ap", List.of("eu", "us"), false, false, ""));
 
         placements.change(tenant, placement -> placement.clearReadRegions());
 
-        assertThat(placements.awaitPlaced(tenant)).isEqualTo(new Location("ap", List.of("us"), false, ""));
+        assertThat(placements.awaitPlaced(tenant)).isEqualTo(new Location("ap", List.of("us"), false, false, ""));
     }
 }

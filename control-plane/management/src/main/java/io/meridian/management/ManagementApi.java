@@ -2,6 +2,7 @@
 package io.meridian.management;
 
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.controller.Distances;
 import io.meridian.control.operation.Operator;
 import io.meridian.control.placement.Locations;
 import io.meridian.control.records.RecordStore;
@@ -62,6 +63,7 @@ public final class ManagementApi {
             ManagedDatabases databases,
             DatabaseStates states,
             Locations locations,
+            Distances distances,
             Supplier<Topology> topology,
             RegionId region,
             Addresses.Listeners listeners,
@@ -85,7 +87,10 @@ public final class ManagementApi {
 
         Optional<SigningKeys> signingKeys = node.credentials().signed().signingKeys();
         DatabaseOptions options = new DatabaseOptions(
-                config.plans(), new RegionNames(config.regions().aliases(), node.topology()), signingKeys.isPresent());
+                config.plans(),
+                new RegionNames(config.regions().aliases(), node.topology()),
+                node.distances(),
+                signingKeys.isPresent());
         DatabaseChanges changes =
                 new DatabaseChanges(databases, lookup, options, directory, node.locations(), node.states());
         DatabaseViews views = new DatabaseViews(

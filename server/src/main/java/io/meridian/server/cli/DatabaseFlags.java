@@ -65,6 +65,13 @@ final class DatabaseFlags {
     @Option(names = "--dedicated", negatable = true, description = "Gives it a Raft group of its own.")
     private @Nullable Boolean dedicated;
 
+    @Option(
+            names = "--survive",
+            paramLabel = "node|region",
+            description = "The loss that it survives without an operator. 'region' needs two read regions, by default "
+                    + "the nearest, and each write waits for one of them.")
+    private @Nullable String survive;
+
     @Option(names = "--requires-signature", negatable = true, description = "Accepts only signed REST requests.")
     private @Nullable Boolean requiresSignature;
 
@@ -83,6 +90,7 @@ final class DatabaseFlags {
                 .put("eviction", eviction)
                 .put("eviction_policy", evictionPolicy)
                 .put("dedicated", dedicated)
+                .put("survive", survive)
                 .put("requires_signature", requiresSignature)
                 .put("budget", budget)
                 .put("owner", owner)

@@ -58,6 +58,7 @@ final class DatabasePrinter {
                 "home",
                 text(database, "home_region") + (database.path("dedicated").asBoolean() ? ", dedicated" : ""));
         line(out, "read regions", list(database, "read_regions", "none"));
+        line(out, "survive", database.path("survive").asText("node"));
         line(out, "plan", plan(database));
         String limits = database.path("limits")
                 .propertyStream()

@@ -73,6 +73,17 @@ final class GroupCommands {
     }
 
     @Command(
+            name = "spread-metadata",
+            description = "Makes the control plane survive a region, online: moves the databases out of the metadata "
+                    + "group, and keeps its voters in three regions.",
+            mixinStandardHelpOptions = true,
+            footer = {"", TopologyCommands.FOOTER})
+    static final class SpreadMetadata extends TopologyCommands.Change {
+        @Override
+        void addTo(List<Parameter> parameters) {}
+    }
+
+    @Command(
             name = "replicas",
             description = "Shows which nodes have a replica of each group.",
             mixinStandardHelpOptions = true)

@@ -7,6 +7,7 @@ import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Limit;
 import io.meridian.metadata.Seeding;
+import io.meridian.metadata.Survival;
 import io.meridian.metadata.TimeLimits;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingTable;
@@ -35,6 +36,12 @@ final class DatabaseSettings {
             "The number of its initial group, among the initial groups of its home region. Only for "
                     + "the databases of a new cluster; must be the same on all nodes and never change. "
                     + "Defaults to its id modulo the region's `groups`.");
+    static final Setting<Survival> SURVIVE = TABLE.optional(
+            "databases.<database>.survive",
+            new SettingType<>(Survival.EXPECTED, Survival::parse, false),
+            "The loss that it [survives](../guides/survival.md) without an operator. Use the same value on all nodes; "
+                    + "the database moves online after a change. Without it, a database stays as it is, and a new one "
+                    + "survives a node.");
     static final Setting<Consistency> RESP = TABLE.withDefault(
             "databases.<database>.consistency.resp",
             SettingType.LEVEL,

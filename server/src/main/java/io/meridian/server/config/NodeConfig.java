@@ -77,7 +77,8 @@ public record NodeConfig(
     public ControlConfig control() {
         boolean isTlsOnly =
                 peerSecret.isEmpty() && tls.filter(TlsSettings::betweenNodes).isPresent();
-        return new ControlConfig(node, data, topology, databases, join, raft.election(), isTlsOnly);
+        return new ControlConfig(
+                node, data, topology, databases, join, raft.election(), isTlsOnly, placement.spreadsMetadata());
     }
 
     public RegionId region() {

@@ -14,9 +14,11 @@ import io.meridian.metadata.Quota;
 import io.meridian.metadata.Region;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Seeding;
+import io.meridian.metadata.Survival;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.User;
 import io.meridian.metadata.VoteBalancer;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.server.config.schema.Problem;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.Suggestion;
@@ -121,7 +123,8 @@ final class NodeConfigBuilder {
     /** The first group by name is the metadata group, and membership changes need it to have a leader. */
     private void checkMetadataRegion(List<Problem> warnings) {
         List<String> regions = values.keysUnder("regions").stream().sorted().toList();
-        if (regions.stream().anyMatch(region -> nodesOf(region).size() >= VoteBalancer.DEFAULT_VOTERS)
+        if (!PlacementSettings.of(values).spreadsMetadata()
+                && regions.stream().anyMatch(region -> nodesOf(region).size() >= VoteBalancer.DEFAULT_VOTERS)
                 && nodesOf(regions.getFirst()).size() < VoteBalancer.DEFAULT_VOTERS) {
             warn(
                     warnings,
@@ -360,6 +363,12 @@ final class NodeConfigBuilder {
                         DatabaseSettings.GROUP.at(database),
                         "must be below " + groupsOf(home) + ", the initial number of groups of region '" + home + "'");
             }
+            if (values.find(DatabaseSettings.SURVIVE, database).equals(Optional.of(Survival.REGION))
+                    && regions.size() < VoterSpread.REGIONS) {
+                report(
+                        DatabaseSettings.SURVIVE.at(database),
+                        "is 'region': " + VoterSpread.tooFewRegions("this file", regions.size()));
+            }
             String other = databaseOfId.putIfAbsent(idOf(database), database);
             if (DatabaseIds.isCreated(idOf(database))) {
                 report("databases." + database, "is one too many: a file has at most 65,536 databases");
@@ -518,7 +527,8 @@ final class NodeConfigBuilder {
         return new Database(
                 name,
                 idOf(name),
-                new Placement(seeding.firstGroup(homeOf(name), idOf(name))),
+                new Placement(
+                        seeding.firstGroup(homeOf(name), idOf(name)), values.find(DatabaseSettings.SURVIVE, name)),
                 values.get(DatabaseSettings.RESP, name),
                 values.get(DatabaseSettings.REST, name),
                 values.find(DatabaseSettings.MAXMEMORY, name),

@@ -4,6 +4,7 @@ package io.meridian.server.config;
 import io.meridian.management.plan.Plan;
 import io.meridian.management.plan.Plans;
 import io.meridian.metadata.Limit;
+import io.meridian.metadata.Survival;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingTable;
@@ -34,6 +35,12 @@ public final class PlanSettings {
             "true",
             "Whether accounts may choose the plan; an operator may assign any. A plan with a built-in name "
                     + "starts from that plan's limits, and any other from those of `payg`.");
+
+    private static final Setting<Survival> SURVIVE_MAX = TABLE.withDefault(
+            PLANS + ".<plan>.survive-max",
+            DatabaseSettings.SURVIVE.type(),
+            "region",
+            "The most that an account's database on this plan may ask to [survive](../guides/survival.md).");
 
     private static final List<Row> LIMITS = List.of(
             row(Limit.MEMORY_BYTES, "maxmemory", "The memory limit of each database."),
@@ -118,7 +125,7 @@ public final class PlanSettings {
             for (Row row : LIMITS) {
                 values.find(row.setting(), name).ifPresent(value -> row.limit().set(limits, value));
             }
-            plans.put(name, new Plan(name, limits.build(), values.get(OFFERED, name)));
+            plans.put(name, new Plan(name, limits.build(), values.get(OFFERED, name), values.get(SURVIVE_MAX, name)));
         }
         return new Plans(List.copyOf(plans.values()), values.get(DEFAULT));
     }

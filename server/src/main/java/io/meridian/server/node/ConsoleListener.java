@@ -25,6 +25,7 @@ import io.meridian.management.kafka.TopicEndpoints;
 import io.meridian.management.redis.DataGrant;
 import io.meridian.management.redis.QueueEndpoints;
 import io.meridian.management.redis.RestEndpoints;
+import io.meridian.management.redis.SurvivalEndpoints;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.usage.BillingEndpoints;
 import io.meridian.management.usage.QueueStatisticsEndpoints;
@@ -103,6 +104,7 @@ final class ConsoleListener implements AutoCloseable {
                         serving.catalog().databases(),
                         new NodeDatabaseStates(config, serving, backups),
                         serving.placement().locations(),
+                        serving.placement().distances(),
                         serving::topology,
                         config.region(),
                         new Addresses.Listeners(
@@ -125,6 +127,7 @@ final class ConsoleListener implements AutoCloseable {
                         serving.catalog().databases().records(),
                         serving.placement().locations())
                 .all());
+        endpoints.addAll(new SurvivalEndpoints(api.lookup(), poller).all());
         this.rest = serving.newRestMount();
         endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
         endpoints.addAll(new QueueEndpoints(api.dataAccess(), this::serveRest).all());

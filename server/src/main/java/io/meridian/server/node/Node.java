@@ -333,11 +333,13 @@ public final class Node implements AutoCloseable {
                         serving.router().catalog(),
                         serving.placement().removals())
                 .addTo(operations);
+        serving.placement().controller().addTo(operations);
         new MoveOperations(
                         serving.metadata(),
                         serving.store(),
                         serving.router(),
-                        serving.catalog().databases().records())
+                        serving.catalog().databases().records(),
+                        serving.placement().groups())
                 .addTo(operations);
         new RecoveryOperations(
                         serving.router().catalog(),
@@ -399,7 +401,10 @@ public final class Node implements AutoCloseable {
             registerPort(shared, consoleAddress.orElseThrow().port());
         }
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
-        components.add("doctor", doctor.attach(serving.store(), serving::topology, operations));
+        components.add(
+                "doctor",
+                doctor.attach(
+                        serving.store(), serving::topology, serving.router().catalog(), operations));
         operations.complete();
         serving.metadata().start(new TopologyListener(serving, shared));
         notServing = "";

@@ -2,6 +2,7 @@
 package io.meridian.server.node;
 
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.controller.Distances;
 import io.meridian.control.controller.ForgottenGroups;
 import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.controller.MetadataLoader;
@@ -19,13 +20,15 @@ import io.meridian.store.Store;
 public final class PlacementParts implements AutoCloseable {
     private final GroupRemovals removals;
     private final Locations locations;
+    private final OnDemandGroups groups;
+    private final Distances distances;
     private final PlacementController controller;
 
     /** Makes the catalog use the allocator. */
     PlacementParts(NodeConfig config, MetadataLoader metadata, Store store, Router router, CatalogParts catalog) {
         ManagedDatabases databases = catalog.databases();
-        OnDemandGroups groups =
-                new OnDemandGroups(metadata, router, config.placement().groupsMax());
+        this.distances = new Distances(metadata);
+        this.groups = new OnDemandGroups(metadata, router, config.placement().groupsMax());
         GroupLoads loads = new GroupLoads(router.catalog(), databases.records(), metadata::topology);
         this.removals = new GroupRemovals(
                 metadata, router, new CatalogCensus(router, catalog.records(), databases.records(), catalog.groups()));
@@ -45,6 +48,14 @@ public final class PlacementParts implements AutoCloseable {
     /** Where databases are now. */
     public Locations locations() {
         return locations;
+    }
+
+    Distances distances() {
+        return distances;
+    }
+
+    OnDemandGroups groups() {
+        return groups;
     }
 
     GroupRemovals removals() {

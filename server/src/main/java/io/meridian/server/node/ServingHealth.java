@@ -78,6 +78,9 @@ final class ServingHealth {
                         && metadata.topology()
                                 .findGroup(GroupId.parse(replica.group()))
                                 .filter(group -> ReplicaReadiness.isNeeded(group, config.node(), config.region()))
+                                // No region must wait for the others to start.
+                                .filter(group -> !metadata.topology().keepsSpread(group)
+                                        || replica.leader().isPresent())
                                 .isPresent();
                 health.addLivenessCheck(
                         "group " + replica.group(), () -> replica.status().problem());

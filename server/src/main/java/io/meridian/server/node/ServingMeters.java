@@ -5,6 +5,7 @@ import io.meridian.control.doctor.FairShareCheck;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.metadata.Survival;
 import io.meridian.router.Router;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.stats.CommandStats;
@@ -85,6 +86,14 @@ final class ServingMeters {
                 "1 while a topology change is in progress.",
                 Map.of(),
                 () -> serving.topology().isChanging() ? 1 : 0);
+        for (Survival goal : List.of(Survival.NODE, Survival.REGION)) {
+            meters.gauge(
+                    "meridian.databases.at.risk",
+                    "Databases that would not survive the loss that they have asked to survive, counted by the leaders of "
+                            + "their groups. A spread metadata group counts as one.",
+                    Map.of("survive", goal.word()),
+                    () -> serving.placement().controller().countBelow(goal));
+        }
         serving.replicas().listen(new NodeReplicas.Listener() {
             @Override
             public void added(Replica replica, boolean isLate) {

@@ -131,7 +131,8 @@ class ReplicaReadinessTest {
                 List.of(learner),
                 Lineage.getDefaultInstance(),
                 Set.of(),
-                Tenancy.getDefaultInstance());
+                Tenancy.getDefaultInstance(),
+                false);
 
         assertThat(ReplicaReadiness.isNeeded(group, voter, eu)).isTrue();
         assertThat(ReplicaReadiness.isNeeded(group, learner, us)).isTrue();

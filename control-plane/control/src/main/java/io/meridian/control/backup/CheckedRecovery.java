@@ -371,7 +371,7 @@ final class CheckedRecovery {
         }
     }
 
-    /** Requires the new cluster to have every group of a configured database that has moved or was moving. */
+    /** Requires the new cluster to have a region for each group of a configured database that has moved. */
     private void requireGroups(MovedDatabases.Subject database, KeyOwnership ownership, GroupId own)
             throws IOException, StoreException {
         String name = "database '" + database.name() + "'";
@@ -381,10 +381,9 @@ final class CheckedRecovery {
         }
         for (String group : holding.groups()) {
             GroupId id = GroupId.parse(group);
-            if (config.topology().findGroup(id).isEmpty() && !moved.isManagedIn(group, database.id())) {
-                throw new StoreException(name + " has keys in group " + group + ", which the configuration lacks:"
-                        + " it needs the region " + id.home() + " with 'groups: " + (id.shard() + 1)
-                        + "' or more, and each database's original 'group'");
+            if (config.topology().nodesOf(id.home()).isEmpty() && !moved.isManagedIn(group, database.id())) {
+                throw new StoreException(name + " has keys in group " + group
+                        + ", which the configuration lacks: it needs the region " + id.home());
             }
         }
     }

@@ -7,13 +7,17 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.metadata.ConfiguredDatabases;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
+import io.meridian.metadata.Survival;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.RestoredGroup;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -54,12 +58,22 @@ record ManagedContents(Map<Integer, DatabaseRecord> records, BitSet dropped, Map
                 .toList();
     }
 
+    /** The configured databases that have moved into the restored group. */
+    List<Database> movedIn(ConfiguredDatabases configured) {
+        return ownerships.entrySet().stream()
+                .filter(own -> !isManaged(own.getKey())
+                        && !dropped.get(own.getKey())
+                        && own.getValue().layout().has(own.getValue().group()))
+                .flatMap(own -> configured.find(own.getKey()).stream())
+                .toList();
+    }
+
     /**
      * Describes the group that these databases need. Their records have its regions, unless a change was pending.
      *
      * @param rename gives a region's name in the new cluster
      */
-    RestoredGroup.Builder describe(GroupId id, UnaryOperator<String> rename) {
+    RestoredGroup.Builder describe(GroupId id, UnaryOperator<String> rename, ConfiguredDatabases configured) {
         List<DatabaseRecord> served = served();
         List<DatabaseRecord> placed = served.stream()
                 .filter(record -> record.getRelocation() == DatabaseRecord.Relocation.NONE)
@@ -74,15 +88,23 @@ record ManagedContents(Map<Integer, DatabaseRecord> records, BitSet dropped, Map
                         .distinct()
                         .sorted()
                         .forEach(group::addRegions);
-        if (served.size() == 1
+        List<Database> movedIn = movedIn(configured);
+        List<Database> all = Stream.concat(served.stream().map(Database::of), movedIn.stream())
+                .toList();
+        // Any database that asks for something else is moved out later.
+        group.setSurvivesRegion(all.stream()
+                .allMatch(database -> database.placement().survival().equals(Optional.of(Survival.REGION))));
+        if (!movedIn.isEmpty()) {
+            group.clearRegions();
+        } else if (served.size() == 1
                 && placed.size() == 1
                 && placed.getFirst().getPlacement().getDedicated()) {
             group.setDedicatedTo(placed.getFirst().getUuid());
         }
-        for (DatabaseRecord record : served) {
-            KeyOwnership ownership = ownerships.get(record.getId());
+        for (Database database : all) {
+            KeyOwnership ownership = ownerships.get(database.id());
             if (ownership != null && ownership.layout().generation() > 0) {
-                group.addLayouts(Topology.recordOf(record.getId(), ownership.layout()));
+                group.addLayouts(Topology.recordOf(database.id(), ownership.layout()));
             }
         }
         return group;

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Restores the groups that are named after a node's region into its data directory. Runs once.
  *
- * <p>A group that the configuration has becomes a replica at the node's first start. Any other one that has managed
+ * <p>A group that the configuration has becomes a replica at the node's first start. Any other one that has
  * databases waits in {@link RestoredGroups} until the running cluster has added it.
  */
 final class RegionRestore {
@@ -188,15 +188,14 @@ final class RegionRestore {
         return row;
     }
 
-    /**
-     * Adds those of the unlisted groups that have managed databases to the groups to restore. Refuses to skip one that
-     * has keys of a configured database.
-     */
+    /** Adds those of the unlisted groups that have databases to the groups to restore. */
     private Optional<Outcome> addNeeded(List<String> others, Set<String> groups, Map<String, GroupRows.Row> rows) {
         return failureAmong(
                         others,
                         group -> recovery.with(group, recovered -> {
-                            if (!ManagedContents.of(recovered.state()).served().isEmpty()) {
+                            ManagedContents contents = ManagedContents.of(recovered.state());
+                            if (!contents.served().isEmpty()
+                                    || !contents.movedIn(config.databases()).isEmpty()) {
                                 groups.add(group);
                             }
                             return requireSame(group, recovered, rows);
@@ -257,7 +256,7 @@ final class RegionRestore {
             unlisted.describe(
                     written.file(),
                     ManagedContents.of(recovered.state())
-                            .describe(recovery.newNameOf(group), recovery::newNameOfRegion)
+                            .describe(recovery.newNameOf(group), recovery::newNameOfRegion, config.databases())
                             .setDigest(written.digest())
                             .build());
         }

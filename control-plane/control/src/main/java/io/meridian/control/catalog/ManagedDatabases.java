@@ -15,6 +15,7 @@ import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
+import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.Relocation;
 import io.meridian.proto.DatabaseRecord.State;
@@ -176,7 +177,14 @@ public final class ManagedDatabases {
 
     private DatabaseRecord describe(Database database) {
         GroupId main = GroupId.parse(groups.layoutOf(database).main());
-        return configured.recordOf(database, ConfiguredRecords.placementOf(main, groups.topology()));
+        Topology now = groups.topology();
+        return configured.recordOf(
+                database,
+                ConfiguredRecords.placementOf(main, now).toBuilder()
+                        .setSurvivesRegion(now.findGroup(main)
+                                .filter(database.placement()::survivesRegionIn)
+                                .isPresent())
+                        .build());
     }
 
     private ControlException missing(String uuid) {

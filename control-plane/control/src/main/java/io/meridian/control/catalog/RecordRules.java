@@ -9,6 +9,7 @@ import io.meridian.metadata.Database;
 import io.meridian.metadata.Limit;
 import io.meridian.metadata.Names;
 import io.meridian.metadata.Topology;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.proto.PlacementRecord;
@@ -102,6 +103,12 @@ final class RecordRules {
             if (!seen.add(region)) {
                 throw Kind.INVALID.error("region '" + region + "' is named twice among the home and the read regions");
             }
+        }
+        if (placement.getSurvivesRegion() && seen.size() < VoterSpread.REGIONS) {
+            throw Kind.INVALID.error(
+                    known.size() < VoterSpread.REGIONS
+                            ? VoterSpread.tooFewRegions("the cluster", known.size())
+                            : VoterSpread.tooFewRegions("the database", seen.size()) + ": give it two read regions");
         }
     }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
  * @param topology the seed topology from the configuration file; the running cluster may have a different one
  * @param databases the configured databases and their users
  * @param isTlsOnlyPeerAuth whether peers authenticate by certificate alone, without a peer secret
+ * @param spreadsMetadata whether a new cluster keeps its metadata group spread over three regions
  */
 public record ControlConfig(
         NodeId node,
@@ -23,7 +24,8 @@ public record ControlConfig(
         ConfiguredDatabases databases,
         JoinSettings join,
         Duration electionTimeout,
-        boolean isTlsOnlyPeerAuth) {
+        boolean isTlsOnlyPeerAuth,
+        boolean spreadsMetadata) {
     public String cluster() {
         return topology.cluster();
     }

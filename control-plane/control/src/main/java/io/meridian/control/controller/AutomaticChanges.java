@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.Layout;
@@ -10,13 +11,16 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.GroupSpec;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.Change;
+import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.MoveRecord;
 import io.meridian.router.Router;
 import io.meridian.router.route.Layouts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -35,16 +39,20 @@ public final class AutomaticChanges {
     }
 
     /**
-     * Starts moving a database's keys, except its placed prefixes.
+     * Starts moving some of a database's keys.
      *
+     * @param prefix empty for the keys without a placed prefix
      * @param source where the caller found it; the move is refused if the database or that group has moved since
      */
-    public void move(Database database, String uuid, Group source, GroupId target) throws RefusedException {
-        ChangeKey key = ChangeKind.MOVE_DATABASE.of(database.name(), target);
-        start(key, database, (edit, reports) -> {
+    public void move(Database database, Bytes prefix, Group source, GroupId target) throws RefusedException {
+        String uuid = database.record().map(DatabaseRecord::getUuid).orElse("");
+        ChangeKey key = prefix.isEmpty()
+                ? ChangeKind.MOVE_DATABASE.of(database.name(), target)
+                : ChangeKind.MOVE_PREFIX.of(prefix, database.name(), target);
+        start(key, AffectedKeys.finder(database, prefix, router), (edit, reports) -> {
             Topology now = reports.topology();
             Layout from = layouts.newestRouted(database, now);
-            requireUnchanged(source, from, reports);
+            requireUnchanged(source, from.groupOf(prefix), reports);
             Set<String> down = reports.regionsWithout(0);
             if (!down.isEmpty()) {
                 throw new RefusedException("these regions do not respond: " + down + ". Start or remove their nodes");
@@ -55,28 +63,42 @@ public final class AutomaticChanges {
             if (reports.leaderOf(group).isEmpty()) {
                 throw new RefusedException("group " + target + " has no leader");
             }
-            edit.move(MoveOperations.recordOf(
-                            database, from, from.moved(Bytes.EMPTY, target.toString()), Bytes.EMPTY, key)
+            edit.move(MoveOperations.recordOf(database, from, from.moved(prefix, target.toString()), prefix, key)
                     .setPauseMillis(MoveOperations.PAUSE_MILLIS_DEFAULT)
                     .setIsAutomatic(true)
                     .build());
         });
     }
 
-    /** Starts changing the home and the regions of a database's dedicated group. No key is moved. */
+    /** Starts changing the home, the regions and the voters of a database's dedicated group. No key is moved. */
     public void place(Database database, Group group, GroupSpec spec) throws RefusedException {
-        start(ChangeKind.PLACE_GROUP.of(database.name(), spec.home(), spec.regions()), database, (edit, reports) -> {
-            requireUnchanged(group, layouts.newestRouted(database, reports.topology()), reports);
-            if (!group.home().equals(spec.home())) {
-                edit.moveHome(group.id(), spec.home(), reports::mayVote);
-            }
-            edit.setRegions(group.id(), spec.regions());
+        ChangeKey key = ChangeKind.PLACE_GROUP.of(database.name(), spec.home(), spec.regions());
+        start(key, AffectedKeys.finder(database, Bytes.EMPTY, router), (edit, reports) -> {
+            requireUnchanged(
+                    group, layouts.newestRouted(database, reports.topology()).main(), reports);
+            edit.place(group.id(), spec);
         });
     }
 
-    private static void requireUnchanged(Group expected, Layout layout, ReplicaReports reports)
+    /** Starts giving a group that is to survive a region better voters, from the nodes that have caught up. */
+    public void spread(GroupId id) throws RefusedException {
+        start(ChangeKind.SPREAD_VOTERS.of(id), TopologyChanges.NO_KEYS, (edit, reports) -> {
+            Topology now = reports.topology();
+            Group group = now.findGroup(id).orElseThrow(() -> new RefusedException("group " + id + " was removed"));
+            edit.setVoters(
+                    id,
+                    new VoterSpread(
+                                    node -> reports.mayVote(node) && reports.hasCaughtUp(node, group),
+                                    loader.roundTrips())
+                            .improve(group, now)
+                            .orElseThrow(() -> new RefusedException("too few nodes of its regions are up to date")));
+            edit.awaitNoNodes();
+        });
+    }
+
+    private static void requireUnchanged(Group expected, String actual, ReplicaReports reports)
             throws RefusedException {
-        boolean isUnchanged = layout.main().equals(expected.id().toString())
+        boolean isUnchanged = actual.equals(expected.id().toString())
                 && reports.topology()
                         .findGroup(expected.id())
                         .filter(expected::equals)
@@ -86,15 +108,25 @@ public final class AutomaticChanges {
         }
     }
 
-    private void start(ChangeKey key, Database database, TopologyChanges.Edit edit) throws RefusedException {
+    private void start(ChangeKey key, Function<Topology, AffectedKeys> keys, TopologyChanges.Edit edit)
+            throws RefusedException {
         String run = TopologyChanges.AUTOMATIC_RUN + loader.topology().version();
         TopologyChanges.ChangeRequest request = new TopologyChanges.ChangeRequest(key, run, false, false);
-        Outcome outcome =
-                new TopologyChanges(loader).make(request, AffectedKeys.finder(database, Bytes.EMPTY, router), edit);
+        Outcome outcome = new TopologyChanges(loader).make(request, keys, edit);
         if (!request.isLastOf(loader.topology())) {
             throw new RefusedException(
                     outcome.state() == Outcome.State.REFUSED ? outcome.message() : "another change came first");
         }
+    }
+
+    /** Asks the cluster, for an operator, to keep the metadata group spread. */
+    public Outcome keepMetadataSpread(Operation.Request request, OnDemandGroups groups) {
+        return new TopologyChanges(loader)
+                .make(TopologyOperations.changeRequest(request, ChangeKind.SPREAD_METADATA.of()), (edit, reports) -> {
+                    groups.requireSurvivable(
+                            "the cluster", reports.topology().regions().size());
+                    edit.keepMetadataSpread(true);
+                });
     }
 
     /** Whether the change in progress is one that {@link #place} started for this database. Does not block. */

@@ -20,6 +20,8 @@ enum ChangeKind {
     DEMOTE_IN_GROUP("demote node %s in %s"),
     SET_VOTERS("give group %s the voters %s"),
     RESTORE_VOTERS("restore the number of voters"),
+    SPREAD_VOTERS("spread the voters of group %s over three regions"),
+    SPREAD_METADATA("keep the metadata group spread over three regions"),
     ADD_REGION("add region %s"),
     REMOVE_REGION("remove region %s"),
     ADD_GROUP("add a group to %s"),

@@ -5,6 +5,7 @@ import io.meridian.control.common.ControlConfig;
 import io.meridian.control.identity.BootstrapFiles;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.Topology;
+import io.meridian.metadata.TopologyEdit;
 import io.meridian.proto.EnterAnswer;
 import io.meridian.proto.EnterRequest;
 import io.meridian.store.files.StoreException;
@@ -142,7 +143,7 @@ public final class Discovery {
         if (newest.isEmpty()) {
             // A member has no topology file until it has seen all groups serving.
             boolean usesSeeds = config.join().mayBootstrap() || (config.join().isListed() && bootstrap.hasData());
-            return usesSeeds ? Optional.of(new Found(config.topology(), false)) : Optional.empty();
+            return usesSeeds ? Optional.of(new Found(seed(), false)) : Optional.empty();
         }
         if (!hasSelf(newest.get())) {
             newestWithoutSelf = newest;
@@ -151,6 +152,13 @@ public final class Discovery {
                     : requestJoin(calls, responder);
         }
         return newest.filter(this::hasSelf).map(this::fixed);
+    }
+
+    /** Nodes need not agree on the spread: it changes no voter before the metadata group has stored a version. */
+    private Topology seed() {
+        TopologyEdit edit = new TopologyEdit(config.topology());
+        edit.keepMetadataSpread(config.spreadsMetadata() && bootstrap.beganEmpty());
+        return edit.now();
     }
 
     private Optional<Topology> requestJoin(MetadataClient calls, String node) {

@@ -12,6 +12,7 @@ import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
+import io.meridian.metadata.RoundTrips;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.EnterRequest;
 import io.meridian.proto.ExchangeAnswer;
@@ -83,6 +84,7 @@ public final class MetadataLoader implements AutoCloseable {
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(
             2, Thread.ofPlatform().daemon().name("metadata-", 0).factory());
     private final Acknowledgements acknowledged;
+    private final RoundTrips roundTrips = new RoundTrips();
     private final Set<NodeId> gossiping = ConcurrentHashMap.newKeySet();
     private final LeaderTasks leaderTasks;
     private final ReentrantLock following = new ReentrantLock();
@@ -164,7 +166,7 @@ public final class MetadataLoader implements AutoCloseable {
         return newest.get();
     }
 
-    NodeId self() {
+    public NodeId self() {
         return config.node();
     }
 
@@ -223,6 +225,16 @@ public final class MetadataLoader implements AutoCloseable {
     /** Whether a node is this one, or connected to it. */
     boolean isReachable(NodeId node) {
         return node.equals(config.node()) || isConnected(node);
+    }
+
+    Map<String, Long> ownRoundTripMicros() {
+        return store.roundTripMicros();
+    }
+
+    /** This node's measurements, and those in the other nodes' last answers. */
+    RoundTrips roundTrips() {
+        roundTrips.record(config.region(), ownRoundTripMicros());
+        return roundTrips;
     }
 
     /** This node's memory limit for keys and values, in bytes. */
@@ -400,6 +412,8 @@ public final class MetadataLoader implements AutoCloseable {
         return call.whenComplete((answer, failure) -> {
             if (failure == null) {
                 learn(answer.getTopology());
+                own.regionOf(node.name())
+                        .ifPresent(region -> roundTrips.record(region, answer.getRoundTripMicrosMap()));
                 // A node with the version of another failover has never had this one.
                 if (topology().metadataEpoch() == own.metadataEpoch()) {
                     acknowledged.record(node, own.version(), answer);

@@ -69,6 +69,7 @@ public final class MetadataService extends CatalogPeerGrpc.CatalogPeerImplBase {
             }
             // Before the topology, which then has whatever this node no longer lists.
             response.setIsReturning(loader.isReturning())
+                    .putAllRoundTripMicros(loader.ownRoundTripMicros())
                     .addAllForgottenGroups(loader.known().forgottenGroups());
             Topology own = loader.topology();
             if (own.version() > request.getTopology().getVersion()) {

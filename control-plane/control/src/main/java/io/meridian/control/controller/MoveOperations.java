@@ -12,8 +12,9 @@ import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
+import io.meridian.metadata.GroupSpec;
 import io.meridian.metadata.NodeId;
-import io.meridian.metadata.RegionId;
+import io.meridian.metadata.Region;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
@@ -24,7 +25,7 @@ import io.meridian.store.Store;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -45,8 +46,11 @@ public final class MoveOperations {
     private final Store store;
     private final Router router;
     private final TopologyChanges changes;
+    private final OnDemandGroups onDemand;
 
-    public MoveOperations(MetadataLoader loader, Store store, Router router, DatabaseRecords records) {
+    public MoveOperations(
+            MetadataLoader loader, Store store, Router router, DatabaseRecords records, OnDemandGroups onDemand) {
+        this.onDemand = onDemand;
         this.catalog = router.catalog();
         this.loader = loader;
         this.store = store;
@@ -81,6 +85,12 @@ public final class MoveOperations {
         ChangeKey key = prefix.isEmpty()
                 ? ChangeKind.MOVE_DATABASE.of(database.name(), to)
                 : ChangeKind.MOVE_PREFIX.of(prefix, database.name(), to);
+        Optional<GroupSpec> missing = missingTarget(to, database, Bytes.of(prefix));
+        if (missing.isPresent()) {
+            return request.isDryRun()
+                    ? Outcome.done("this would add a group to " + to + ", and " + key.description())
+                    : addTarget(missing.get());
+        }
         StringBuilder plan = new StringBuilder();
         Function<Topology, AffectedKeys> keys = AffectedKeys.finder(database, Bytes.of(prefix), router);
         Outcome outcome = changes.make(TopologyOperations.changeRequest(request, key), keys, (edit, replicaReports) -> {
@@ -104,6 +114,54 @@ public final class MoveOperations {
             return Outcome.done(outcome.message() + plan);
         }
         return withDetails(outcome, List.of(database));
+    }
+
+    /**
+     * The group to add for a move to a region. Operators cannot add one that survives a region, and need not replace a
+     * metadata group that admits no database.
+     */
+    private Optional<GroupSpec> missingTarget(String to, Database database, Bytes prefix) {
+        Topology now = loader.topology();
+        Group source = now.findGroup(GroupId.parse(
+                        router.layouts().newestRouted(database, now).groupOf(prefix)))
+                .orElse(null);
+        Group metadata = now.metadataGroup();
+        if (source == null || now.groups().stream().anyMatch(group -> canTake(group, to, database, source, now))) {
+            return Optional.empty();
+        }
+        boolean survivesRegion = database.placement().survivesRegionIn(source);
+        return now.regions().stream()
+                .map(Region::id)
+                .filter(region -> region.name().equals(to))
+                .filter(region -> survivesRegion
+                        || (metadata.isOnlyForMetadata() && metadata.home().equals(region)))
+                .findFirst()
+                .map(region -> GroupSpec.like(source, region, survivesRegion, now));
+    }
+
+    private Outcome addTarget(GroupSpec spec) {
+        try {
+            return Outcome.inProgress("added group " + onDemand.obtain(spec, _ -> 0));
+        } catch (RefusedException | TimeoutException failed) {
+            return Outcome.refused(String.valueOf(failed.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Outcome.refused("the node is stopping");
+        }
+    }
+
+    /** Whether a group is the one that an operator has named, or a suitable one in the named region. */
+    private static boolean canTake(Group group, String named, Database database, Group source, Topology now) {
+        boolean isNamed = group.id().toString().equals(named);
+        if (!isNamed && !group.home().name().equals(named)) {
+            return false;
+        }
+        boolean isAlike = now.regionsOf(source).stream().allMatch(group::covers)
+                && group.survivesRegion() == database.placement().survivesRegionIn(source);
+        return group.equals(source)
+                || (group.admits(database.record().map(DatabaseRecord::getUuid).orElse(""))
+                        && !group.isStarting()
+                        && (isNamed ? database.placement().fits(group) : isAlike));
     }
 
     static MoveRecord.Builder recordOf(Database database, Layout from, Layout to, Bytes prefix, ChangeKey key) {
@@ -169,10 +227,7 @@ public final class MoveOperations {
             String named, Database database, String source, Layout from, ReplicaReports replicaReports)
             throws RefusedException {
         Topology now = replicaReports.topology();
-        String uuid = database.record().map(DatabaseRecord::getUuid).orElse("");
-        Set<RegionId> regions = now.findGroup(GroupId.parse(source))
-                .<Set<RegionId>>map(now::regionsOf)
-                .orElse(Set.of());
+        Group left = now.group(GroupId.parse(source));
         List<Group> groups = now.groups().stream()
                 .filter(group -> group.id().toString().equals(named)
                         || group.home().name().equals(named))
@@ -182,18 +237,17 @@ public final class MoveOperations {
                     "there is no group named " + named + ", and no group has its home there: see 'admin topology'");
         }
         return groups.stream()
-                .filter(group -> group.id().toString().equals(source) || (group.admits(uuid) && !group.isStarting()))
-                .filter(group ->
-                        group.id().toString().equals(named) || regions.stream().allMatch(group::covers))
+                .filter(group -> canTake(group, named, database, left, now))
                 .min(Comparator.<Group, Boolean>comparing(
                                 group -> !group.id().toString().equals(source))
                         .thenComparing(group -> !from.has(group.id().toString()))
                         .thenComparingInt(group -> now.regionsOf(group).size())
                         .thenComparingLong(replicaReports::memoryBytes))
                 .map(group -> group.id().toString())
-                .orElseThrow(() -> new RefusedException("no group in " + named + " can take database "
-                        + database.name() + ": each is dedicated to another database, is being added or removed, or"
-                        + " lacks one of the regions " + regions + ". Name a group, or see 'admin add-group'"));
+                .orElseThrow(() -> new RefusedException("no group in " + named + " can take database " + database.name()
+                        + ": each is dedicated to another database or to metadata, is being added or removed,"
+                        + " differs in what it survives, or lacks one of the regions " + now.regionsOf(left)
+                        + ". Name a group, or see 'admin add-group'"));
     }
 
     private Outcome cancel(Operation.Request request) {

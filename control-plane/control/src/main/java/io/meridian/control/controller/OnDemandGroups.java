@@ -18,6 +18,7 @@ import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import io.meridian.metadata.VoteBalancer;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.RestoredGroup;
 import io.meridian.router.Router;
 import io.meridian.time.NodeClock;
@@ -41,12 +42,14 @@ import org.slf4j.LoggerFactory;
  * Finds or adds the group for a managed database, on any node (ADR 0080). Thread-safe; its methods may block.
  *
  * <p>Of two proposals for the same topology version only the first takes effect. The loser then finds the winner's
- * group, so concurrent requests add no duplicates. Only the group's home region and the metadata group must be up.
+ * group, so concurrent requests add no duplicates. Only its voters' regions and the metadata group must be up.
  *
  * <p>Limit (peers): Groups added on demand | {placement.groups-max} | A create or a change of read regions that needs
  * another is refused
  */
 public final class OnDemandGroups {
+    public static final String NEEDS_LEVEL_4 = "surviving a region needs feature level 4: see 'admin upgrade'";
+
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandGroups.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -92,17 +95,48 @@ public final class OnDemandGroups {
                     .min(Comparator.<Group, Boolean>comparing(group -> !isUsable(group))
                             .thenComparingInt(group -> load.applyAsInt(group.id())));
             // This node may take a moment to open its route to a group that is new.
-            if (found.isPresent() && (isUsable(found.get()) || !isStartingUp(found.get()))) {
+            if (found.isPresent()
+                    && (isUsable(found.get()) || !isStartingUp(found.get()))
+                    && (!spec.survivesRegion() || hasSpreadVoters(found.get()))) {
                 return found.get().id();
             }
             if (clock.nanos() - deadline >= 0) {
-                throw new TimeoutException("a new Raft group in region " + spec.home() + " did not start within "
+                throw new TimeoutException("a Raft group in region " + spec.home() + " was not ready within "
                         + TIMEOUT.toSeconds() + " s");
             }
             if (found.isEmpty()) {
                 stepInTurn(spec, deadline);
             }
             clock.sleep(POLL_MILLIS); // no event signals that a group has bootstrapped on other nodes
+        }
+    }
+
+    /**
+     * Whether a group's log has voters in three regions by now. Asks its leader.
+     *
+     * @throws TimeoutException if not even the topology has them, as after a failover
+     */
+    public boolean hasSpreadVoters(Group group) throws TimeoutException, InterruptedException {
+        if (!VoterSpread.isSpread(group, loader.topology())) {
+            throw new TimeoutException("group " + group.id() + " is waiting for voters in three regions");
+        }
+        return loader.collectReports(
+                        leaderOf(group.id()).map(NodeId::new).stream().toList(), SLOW_RESPONSE)
+                .isSettled(group);
+    }
+
+    /** Whether all nodes understand groups that survive a region. Does not block. */
+    public boolean supportsSurvival() {
+        return metadataLevel() >= FeatureLevels.LEVEL_4;
+    }
+
+    /** Refuses a group in this many regions that is to survive one, unless that is possible. Does not block. */
+    public void requireSurvivable(String whose, int regions) throws RefusedException {
+        if (regions < VoterSpread.REGIONS) {
+            throw new RefusedException(VoterSpread.tooFewRegions(whose, regions));
+        }
+        if (!supportsSurvival()) {
+            throw new RefusedException(NEEDS_LEVEL_4);
         }
     }
 
@@ -179,18 +213,27 @@ public final class OnDemandGroups {
         if (!GroupRemovals.supportsManagedDatabases(now, router)) {
             throw new RefusedException("groups with read regions need feature level 3: see 'admin upgrade'");
         }
-        List<NodeId> candidates =
-                now.nodesOf(spec.home()).stream().map(NodeAddress::id).toList();
+        if (spec.survivesRegion()) {
+            requireSurvivable("the database", spec.regions().size());
+        }
+        List<NodeId> candidates = now.nodes().stream()
+                .filter(node -> spec.survivesRegion()
+                        ? spec.regions().contains(node.region())
+                        : spec.home().equals(node.region()))
+                .map(NodeAddress::id)
+                .toList();
         ReplicaReports reports = loader.collectReports(candidates, QUICK_RESPONSE);
-        if (!hasMajority(candidates, reports)) {
+        if (!hasVoters(spec, candidates, reports)) {
             reports = loader.collectReports(candidates, SLOW_RESPONSE);
         }
         if (reports.topology().version() != now.version()) {
             return;
         }
-        if (!hasMajority(candidates, reports)) {
+        if (!hasVoters(spec, candidates, reports)) {
             throw new TimeoutException("this needs a new Raft group in region " + spec.home()
-                    + ", and too few of that region's nodes are up");
+                    + (spec.survivesRegion()
+                            ? " and two others, and too few of their nodes are up"
+                            : ", and too few of that region's nodes are up"));
         }
         Set<GroupId> reserved = new HashSet<>(reports.reservedNames());
         reserved.addAll(loader.reservedNames());
@@ -199,7 +242,11 @@ public final class OnDemandGroups {
                 .flatMap(database -> router.layouts().now(database).groups().stream())
                 .map(GroupId::parse)
                 .forEach(reserved::add);
-        propose(OnDemandEdits.added(now, spec, metadataLevel(), groupsMax, reserved, reports::mayVote, this::leaderOf));
+        propose(OnDemandEdits.added(now, spec, metadataLevel(), groupsMax, reserved, nodesIn(reports), this::leaderOf));
+    }
+
+    private VoterSpread nodesIn(ReplicaReports reports) {
+        return new VoterSpread(reports::mayVote, loader.roundTrips());
     }
 
     private int metadataLevel() {
@@ -239,7 +286,10 @@ public final class OnDemandGroups {
         }
     }
 
-    private static boolean hasMajority(List<NodeId> candidates, ReplicaReports reports) {
+    private boolean hasVoters(GroupSpec spec, List<NodeId> candidates, ReplicaReports reports) {
+        if (spec.survivesRegion()) {
+            return nodesIn(reports).choose(reports.topology(), spec).isPresent();
+        }
         return candidates.stream().filter(reports::mayVote).count()
                 > Math.min(VoteBalancer.DEFAULT_VOTERS, candidates.size()) / 2;
     }

@@ -9,6 +9,7 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.Change;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,11 @@ record TopologyChanges(MetadataLoader loader) {
 
     /** Starts the run id of each change that carries out a managed database's placement. */
     static final String AUTOMATIC_RUN = "placement-";
+
+    /** For a change that relocates no keys. */
+    static final Function<Topology, AffectedKeys> NO_KEYS = _ -> {
+        throw new IllegalStateException("a change that relocates keys must name them");
+    };
 
     /** An operation that can outlast its topology change, or that has none. */
     private enum Obstacle {
@@ -55,6 +61,8 @@ record TopologyChanges(MetadataLoader loader) {
                     DEMOTE_IN_GROUP,
                     SET_VOTERS,
                     RESTORE_VOTERS,
+                    SPREAD_VOTERS,
+                    SPREAD_METADATA,
                     ADD_REGION,
                     REMOVE_REGION,
                     ADD_GROUP,
@@ -148,7 +156,7 @@ record TopologyChanges(MetadataLoader loader) {
 
     /** Starts a change unless it has already started, and reports its progress. Blocks for a few seconds at most. */
     Outcome make(ChangeRequest changeRequest, Edit what) {
-        return make(changeRequest, TopologyChanges::noKeys, what);
+        return make(changeRequest, NO_KEYS, what);
     }
 
     /** The same for a change that relocates keys. */
@@ -161,10 +169,6 @@ record TopologyChanges(MetadataLoader loader) {
                 .orElseGet(() -> start(changeRequest, keys, what, replicaReports));
     }
 
-    private static AffectedKeys noKeys(Topology topology) {
-        throw new IllegalStateException("a change that relocates keys must name them");
-    }
-
     /** Like {@link #make}, but starts one change after another until the edit has nothing left to do. */
     Outcome makeInRounds(ChangeRequest changeRequest, Edit round) {
         ReplicaReports replicaReports = loader.collectReports(false);
@@ -172,7 +176,7 @@ record TopologyChanges(MetadataLoader loader) {
         if (last.isPresent() && last.get().state() != Outcome.State.DONE) {
             return last.get();
         }
-        Outcome next = start(changeRequest, TopologyChanges::noKeys, round, replicaReports);
+        Outcome next = start(changeRequest, NO_KEYS, round, replicaReports);
         return next.state() == Outcome.State.DONE ? last.orElse(next) : next;
     }
 
@@ -193,7 +197,7 @@ record TopologyChanges(MetadataLoader loader) {
             return inDoubt(now);
         }
         if (changeRequest.queuesBehind(now.record().getChange())) {
-            return Outcome.inProgress("waiting for a change that the owner of a database has requested: "
+            return Outcome.inProgress("waiting for an automatic change of placement: "
                     + now.record().getChange().getDescription());
         }
         if (changeRequest.repeatsMove(now)) {
@@ -201,7 +205,7 @@ record TopologyChanges(MetadataLoader loader) {
         }
         try {
             requireAdmitted(changeRequest.key().kind(), keys, replicaReports);
-            TopologyEdit edit = new TopologyEdit(now);
+            TopologyEdit edit = new TopologyEdit(now, new VoterSpread(replicaReports::mayVote, loader.roundTrips()));
             what.make(edit, replicaReports);
             Change last = now.record().getChange();
             if (!edit.hasChanges()) {
@@ -387,12 +391,20 @@ record TopologyChanges(MetadataLoader loader) {
 
     private static String warnings(Topology now, Topology next) {
         return next.groups().stream()
-                .filter(group -> group.voters().size() < 3
-                        && now.findGroup(group.id())
-                                .filter(before -> before.voters().equals(group.voters()))
-                                .isEmpty())
-                .map(group -> "\ngroup " + group.id() + " would accept no writes while any one of its voters is down")
-                .collect(Collectors.joining());
+                        .filter(group -> group.voters().size() < 3
+                                && now.findGroup(group.id())
+                                        .filter(before -> before.voters().equals(group.voters()))
+                                        .isEmpty())
+                        .map(group ->
+                                "\ngroup " + group.id() + " would accept no writes while any one of its voters is down")
+                        .collect(Collectors.joining())
+                + next.groups().stream()
+                        .filter(group -> !VoterSpread.isSpread(group, next)
+                                && now.findGroup(group.id())
+                                        .filter(before -> VoterSpread.isSpread(before, now))
+                                        .isPresent())
+                        .map(group -> "\ngroup " + group.id() + " would no longer survive the loss of a region")
+                        .collect(Collectors.joining());
     }
 
     /** Proposes the next version; the next poll shows whether it was committed. */

@@ -98,10 +98,10 @@ public final class TopologyOperations {
         Topology topology = edit.now();
         RegionId region = regionOf(node, topology);
         List<GroupId> groups = topology.groups().stream()
-                .filter(group -> group.home().equals(region))
+                .filter(group -> group.home().equals(region) && !topology.keepsSpread(group))
                 .map(Group::id)
                 .toList();
-        if (groups.isEmpty()) {
+        if (topology.groups().stream().noneMatch(group -> group.home().equals(region))) {
             throw new RefusedException("no group has its home in " + region + ": name one, as in 'admin promote " + node
                     + " --group GROUP'");
         }
@@ -144,6 +144,7 @@ public final class TopologyOperations {
         return changes.make(changeRequest(request, key), (edit, replicaReports) -> {
             if (named.isPresent()) {
                 edit.vote(named.get(), node, isPromotion);
+                leaveToOperator(edit, named.get());
             } else if (isPromotion) {
                 promote(edit, node);
             } else {
@@ -157,9 +158,17 @@ public final class TopologyOperations {
     private Outcome setVoters(Operation.Request request) {
         GroupId group = GroupId.parse(request.required("group"));
         List<NodeId> voters = request.all("voter").stream().map(NodeId::new).toList();
-        return changes.make(
-                changeRequest(request, ChangeKind.SET_VOTERS.of(group, voters)),
-                (edit, _) -> edit.setVoters(group, voters));
+        return changes.make(changeRequest(request, ChangeKind.SET_VOTERS.of(group, voters)), (edit, _) -> {
+            edit.setVoters(group, voters);
+            leaveToOperator(edit, group);
+        });
+    }
+
+    /** The cluster does not undo an operator's choice of the metadata group's voters. */
+    private static void leaveToOperator(TopologyEdit edit, GroupId group) {
+        if (group.equals(edit.now().metadataGroup().id())) {
+            edit.keepMetadataSpread(false);
+        }
     }
 
     private Outcome addRegion(Operation.Request request) {
@@ -215,7 +224,12 @@ public final class TopologyOperations {
         return changes.make(changeRequest(request, kind.of(named.name(), to)), (edit, replicaReports) -> {
             requireKnown(request, replicaReports.topology());
             for (Group group : replicaReports.topology().groups()) {
-                if (named.groups().test(group) && !group.home().equals(to) && !group.isStarting()) {
+                if (!named.groups().test(group) || group.home().equals(to) || group.isStarting()) {
+                    continue;
+                }
+                if (replicaReports.topology().keepsSpread(group)) {
+                    edit.spread(group.id(), to);
+                } else {
                     edit.moveHome(group.id(), to, replicaReports::mayVote);
                     int voters = edit.now().group(group.id()).voters().size();
                     if (voters

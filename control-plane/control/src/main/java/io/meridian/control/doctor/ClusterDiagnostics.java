@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.doctor;
 
+import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Survival;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.Diagnostics;
 import io.meridian.proto.ReplicaDiagnostics;
@@ -13,17 +15,27 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The diagnostics that all nodes reported at about the same time.
  *
  * @param reports by node name
  * @param unresponsive the remaining nodes of the topology, each with the reason why it sent no report
+ * @param databases those to examine
  */
 public record ClusterDiagnostics(
-        Topology topology, Map<String, Diagnostics> reports, Map<String, String> unresponsive) {
+        Topology topology,
+        Map<String, Diagnostics> reports,
+        Map<String, String> unresponsive,
+        List<Database> databases) {
     /** A replica updates its staleness ten times a second, and an election takes up to four seconds. */
     static final long STALE_MILLIS = 5_000;
+
+    /** The state of the replicas alone. */
+    public ClusterDiagnostics(Topology topology, Map<String, Diagnostics> reports, Map<String, String> unresponsive) {
+        this(topology, reports, unresponsive, List.of());
+    }
 
     List<String> nodes() {
         return topology.nodes().stream().map(node -> node.id().name()).toList();
@@ -54,11 +66,31 @@ public record ClusterDiagnostics(
     /** The healthy voters: they respond, can write, and are up to date. */
     public List<String> healthyVoters(Group group) {
         return names(group.voters()).stream()
-                .filter(node -> replica(node, group)
-                        .filter(ClusterDiagnostics::isHealthy)
-                        .isPresent())
-                .filter(node -> !Objects.requireNonNull(reports.get(node)).getDiskHangs())
+                .filter(node -> canVote(node, group))
                 .toList();
+    }
+
+    private boolean canVote(String node, Group group) {
+        return replica(node, group).filter(ClusterDiagnostics::isHealthy).isPresent()
+                && !Objects.requireNonNull(reports.get(node)).getDiskHangs();
+    }
+
+    /** What a group would survive now. During a change, the voters in its leader's log count too. */
+    public Survival survivalOf(Group group) {
+        String leader = leaderOf(group).orElse(null);
+        if (leader == null) {
+            return Survival.NOTHING;
+        }
+        List<String> others = replica(leader, group)
+                .orElse(ReplicaDiagnostics.getDefaultInstance())
+                .getOtherVotersList();
+        // An earlier release, or a silent leader, names none.
+        List<NodeId> voters = others.isEmpty() && !topology.isChanging()
+                ? group.voters()
+                : Stream.concat(Stream.of(leader), others.stream())
+                        .map(NodeId::new)
+                        .toList();
+        return Survival.of(voters, voter -> canVote(voter.name(), group), topology);
     }
 
     /** Whether a replica is running and up to date. */

@@ -60,6 +60,7 @@ final class Diagnosis {
             }
         }
         SharedStorageCheck.finding(diagnostics.reports()).ifPresent(all::add);
+        all.addAll(new SurvivalCheck(diagnostics).findings());
         VoteBalancer votes = new VoteBalancer(diagnostics.topology());
         for (Region region : diagnostics.topology().regions()) {
             if (!votes.areBalanced(region.id(), node -> diagnostics.reports().containsKey(node.name()))) {
@@ -299,6 +300,7 @@ final class Diagnosis {
         if (isJson) {
             return new Outcome(state, summary).with(table);
         }
+        summary = new SurvivalCheck(diagnostics).summary() + summary;
         String remedies = found.stream()
                 .map(one -> one.check() + ": " + one.remedy())
                 .distinct()

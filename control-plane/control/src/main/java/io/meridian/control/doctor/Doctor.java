@@ -7,6 +7,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
+import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.AuditLines;
 import io.meridian.proto.AuditRequest;
@@ -66,6 +68,7 @@ public final class Doctor {
     private volatile @Nullable EdgeRegistry edges;
 
     private volatile Supplier<Optional<Finding>> memory = Optional::empty;
+    private volatile Supplier<List<Database>> databases = List::of;
 
     public Doctor(String self, String version, RecentAudit audit, NodeClock clock) {
         this.checks = new Checks(clock);
@@ -117,13 +120,17 @@ public final class Doctor {
     }
 
     /** Registers the operations and answers other nodes until the result is closed. */
-    public AutoCloseable attach(Store store, Supplier<Topology> topology, OperationRegistry operations) {
+    public AutoCloseable attach(
+            Store store, Supplier<Topology> topology, Catalog catalog, OperationRegistry operations) {
+        databases = catalog::databases;
         StoreHealth vitals = new StoreHealth(store);
         attached = vitals;
         operations.add(
                 "doctor",
                 Operation.Role.READ,
-                request -> Diagnosis.outcome(askAll(vitals, topology.get(), true), request));
+                request -> request.has("databases")
+                        ? new SurvivalCheck(askAll(vitals, topology.get(), false)).listing()
+                        : Diagnosis.outcome(askAll(vitals, topology.get(), true), request));
         operations.add(
                 "upgrade",
                 Operation.Role.READ,
@@ -131,6 +138,7 @@ public final class Doctor {
         return () -> {
             attached = null;
             edges = null;
+            databases = List::of;
             memory = Optional::empty;
             checks.clear();
         };
@@ -202,6 +210,7 @@ public final class Doctor {
                     .setGroup(status.group())
                     .setLeader(status.leader().orElse(""))
                     .setLeads(status.isLeader())
+                    .addAllOtherVoters(status.isLeader() ? replica.members().otherVoters() : List.of())
                     .setServes(status.isServing())
                     .setStalenessMillis(status.stalenessMillis().orElse(Long.MAX_VALUE))
                     .setLevel(status.level())
@@ -251,7 +260,7 @@ public final class Doctor {
                     topology.nodes().stream().map(node -> node.id().name()).toList(),
                     node -> node.equals(self) ? diagnoseLocally(request) : ask(vitals, node, request, channels));
             NodeAnswers<Diagnostics> answers = NodeAnswers.await(sent, RESPONSE_TIMEOUT);
-            return new ClusterDiagnostics(topology, answers.replies(), answers.unresponsive());
+            return new ClusterDiagnostics(topology, answers.replies(), answers.unresponsive(), databases.get());
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }

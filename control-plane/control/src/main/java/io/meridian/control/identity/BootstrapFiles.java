@@ -55,6 +55,11 @@ public final class BootstrapFiles {
                 && (createdMillis() == 0 || !StoredIncarnations.read(store).isEmpty());
     }
 
+    /** Whether the directory began empty, rather than with a restored state or with what an older release wrote. */
+    public boolean beganEmpty() {
+        return createdMillis() != 0;
+    }
+
     /** 0 if unknown; such a node is never quarantined. */
     private long createdMillis() {
         IdentityFile file = new IdentityFile(data, CREATED);

@@ -11,19 +11,13 @@ import io.meridian.metadata.GroupSpec;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.DatabaseRecord;
-import io.meridian.proto.PlacementRecord;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 
 /** Puts a new database into a group with its home and regions, adding one if necessary. Thread-safe. */
 public record Allocator(OnDemandGroups groups, GroupLoads loads, RecordStore store) implements GroupAllocator {
     @Override
     public GroupId allocate(DatabaseRecord draft) {
-        PlacementRecord placement = draft.getPlacement();
-        GroupSpec spec = new GroupSpec(
-                new RegionId(placement.getHome()),
-                placement.getReadRegionsList().stream().map(RegionId::new).collect(Collectors.toSet()),
-                placement.getDedicated() ? draft.getUuid() : "");
+        GroupSpec spec = GroupSpec.of(draft.getPlacement(), draft.getUuid());
         try {
             return groups.obtain(spec, loads::of);
         } catch (RefusedException refused) {
@@ -42,8 +36,9 @@ public record Allocator(OnDemandGroups groups, GroupLoads loads, RecordStore sto
                     .findGroup(GroupId.parse(record.getFirstGroup()))
                     .filter(group -> group.admits(record.getUuid()) && !group.isStarting())
                     // The name may belong to a later group by now.
-                    .filter(group ->
-                            group.isDedicated() == record.getPlacement().getDedicated())
+                    .filter(group -> group.isDedicated()
+                                    == record.getPlacement().getDedicated()
+                            && group.survivesRegion() == record.getPlacement().getSurvivesRegion())
                     .filter(group ->
                             group.covers(new RegionId(record.getPlacement().getHome()))
                                     && record.getPlacement().getReadRegionsList().stream()

@@ -4,6 +4,8 @@ package io.meridian.control.placement;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.OnDemandGroups;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells where databases are, which may differ from their records: a change may be pending, or an operator may have
@@ -37,7 +40,12 @@ public final class Locations {
      * @param readRegions the other regions that have replicas, sorted
      * @param modifyingState what a pending change of its placement is doing, for its owner; empty if there is none
      */
-    public record Location(String home, List<String> readRegions, boolean isDedicated, String modifyingState) {}
+    public record Location(
+            String home,
+            List<String> readRegions,
+            boolean isDedicated,
+            boolean survivesRegion,
+            String modifyingState) {}
 
     public Locations(Supplier<Topology> topology, Router router, OnDemandGroups groups) {
         this.topology = topology;
@@ -56,13 +64,19 @@ public final class Locations {
                     wanted.getHome(),
                     wanted.getReadRegionsList().stream().sorted().toList(),
                     wanted.getDedicated(),
+                    wanted.getSurvivesRegion(),
                     "");
         }
         List<String> readRegions = now.regionsOf(group).stream()
                 .filter(region -> !region.equals(group.home()))
                 .map(RegionId::name)
                 .toList();
-        return new Location(group.home().name(), readRegions, group.isDedicated(), stateOf(record, group, now));
+        return new Location(
+                group.home().name(),
+                readRegions,
+                group.isDedicated(),
+                group.survivesRegion() && !group.isOnlyForMetadata(),
+                stateOf(record, group, now));
     }
 
     /** How many groups are dedicated to a database, which need not exist. */
@@ -114,11 +128,13 @@ public final class Locations {
     public DatabaseRecord withReadRegions(DatabaseRecord record, List<String> readRegions) {
         Topology now = topology.get();
         Group group = mainGroupOf(record, now).orElse(null);
+        requireLevelFor(record.getPlacement());
         DatabaseRecord.Builder next = record.toBuilder();
         next.getPlacementBuilder().clearReadRegions().addAllReadRegions(readRegions);
         if (group == null) {
             return next.build();
         }
+
         if (record.getRelocation() != Relocation.NEW_HOME) {
             next.getPlacementBuilder().setHome(group.home().name());
         }
@@ -134,6 +150,64 @@ public final class Locations {
             }
         }
         return next.build();
+    }
+
+    /** Throws ControlException if some node may not understand a placement. */
+    public void requireLevelFor(PlacementRecord placement) {
+        if (placement.getSurvivesRegion() && !groups.supportsSurvival()) {
+            throw Kind.CONFLICT.error("nothing was changed: " + OnDemandGroups.NEEDS_LEVEL_4);
+        }
+    }
+
+    /** The groups that have a database's keys, its main group first. One that the cluster lacks is left out. */
+    public List<Group> groupsOf(Database database, Topology now) {
+        return layouts.newestRouted(database, now).groups().stream()
+                .flatMap(name -> now.findGroup(GroupId.parse(name)).stream())
+                .toList();
+    }
+
+    /**
+     * Keys that must move, or whose group must change.
+     *
+     * @param prefix empty for the keys without a placed prefix
+     */
+    record Misplaced(Bytes prefix, Group group, GroupSpec wanted) {}
+
+    /**
+     * The first of a database's keys that are not where a pending change wants them, or whose group does not
+     * {@linkplain Placement#fits fit}. Otherwise an operator's move is never undone.
+     */
+    Optional<Misplaced> misplaced(Database database, Topology now) {
+        Layout layout = layouts.newestRouted(database, now);
+        return Stream.concat(Stream.of(Bytes.EMPTY), layout.prefixes().stream().map(Layout.Prefix::start))
+                .flatMap(prefix -> now
+                        .findGroup(GroupId.parse(layout.groupOf(prefix)))
+                        .flatMap(group -> wantedFor(database, prefix, group, now)
+                                .filter(wanted -> !wanted.matches(group, now))
+                                .map(wanted -> new Misplaced(prefix, group, wanted)))
+                        .stream())
+                .findFirst();
+    }
+
+    private static Optional<GroupSpec> wantedFor(Database database, Bytes prefix, Group group, Topology now) {
+        DatabaseRecord record = database.record().orElse(null);
+        if (record != null && record.getRelocation() != Relocation.NONE && prefix.isEmpty()) {
+            return Optional.of(wantedBy(record, group, now));
+        }
+        if (database.placement().fits(group)) {
+            return Optional.empty();
+        }
+        boolean survivesRegion = database.placement().survivesRegionIn(group);
+        // A group that survives only a node may have too few regions.
+        return Optional.of(
+                record != null && group.isRestricted()
+                        ? new GroupSpec(
+                                group.home(),
+                                wantedBy(record, group, now).regions(),
+                                prefix.isEmpty() ? group.tenancy().getDedicatedTo() : "",
+                                survivesRegion,
+                                false)
+                        : GroupSpec.like(group, group.home(), survivesRegion, now));
     }
 
     Optional<Group> mainGroupOf(DatabaseRecord record, Topology now) {
@@ -157,6 +231,7 @@ public final class Locations {
                         && region.name().equals(placement.getHome()))
                 .findFirst()
                 .orElse(group.home());
-        return new GroupSpec(home, regions, placement.getDedicated() ? record.getUuid() : "");
+        return new GroupSpec(
+                home, regions, placement.getDedicated() ? record.getUuid() : "", placement.getSurvivesRegion(), false);
     }
 }

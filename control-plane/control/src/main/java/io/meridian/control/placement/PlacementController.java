@@ -8,7 +8,13 @@ import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.controller.MetadataLoader;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.control.doctor.Finding;
+import io.meridian.control.operation.Operation;
+import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.records.RecordStore;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Survival;
+import io.meridian.metadata.Topology;
+import io.meridian.metadata.VoteBalancer;
 import io.meridian.router.Router;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
@@ -31,6 +37,8 @@ public final class PlacementController implements AutoCloseable {
     private final AutomaticChanges changes;
     private final Relocations relocations;
     private final GroupCleanup cleanup;
+    private final SpreadKeeper spread;
+    private final Parts parts;
     private final OnDemandGroups groups;
     private final FailoverReturn failoverReturn;
     private final LeaderTasks tasks;
@@ -56,7 +64,16 @@ public final class PlacementController implements AutoCloseable {
         this.failoverReturn = new FailoverReturn(loader, router, records, databases.records());
         this.changes = new AutomaticChanges(loader, router);
         this.relocations = new Relocations(
-                loader::topology, databases, records, parts.locations(), parts.groups(), parts.loads(), changes);
+                loader::topology,
+                databases,
+                router.catalog(),
+                records,
+                parts.locations(),
+                parts.groups(),
+                parts.loads(),
+                changes);
+        this.spread = new SpreadKeeper(loader, relocations, parts, changes);
+        this.parts = parts;
         this.cleanup = new GroupCleanup(
                 loader::topology,
                 databases.records(),
@@ -87,7 +104,7 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private boolean hasWork() {
-        return cleanup.hasWork() || relocations.hasWork() || changes.mayHaveStuckMove();
+        return cleanup.hasWork() || relocations.hasWork() || spread.hasWork() || changes.mayHaveStuckMove();
     }
 
     private void run(LeaderTasks.Tenure tenure) throws InterruptedException {
@@ -97,9 +114,50 @@ public final class PlacementController implements AutoCloseable {
                 clock.sleep(MOVE_CHECK_MILLIS);
             }
             cleanup.step();
+            spread.step();
             relocations.step();
             clock.sleep(STEP_MILLIS); // polls for the end of the change in progress
         }
+    }
+
+    public void addTo(OperationRegistry operations) {
+        operations.add("spread-metadata", Operation.Role.ADMIN, spread::spreadMetadata);
+    }
+
+    /**
+     * How many databases survive less than this goal of theirs, among those that this node reports: a group's leader
+     * counts its databases, and the metadata group's leader also those that wait for a move. Metadata counts as one.
+     * A group of one or two voters was never meant to survive a node. Does not block.
+     */
+    public long countBelow(Survival goal) {
+        Topology now = loader.topology();
+        long inOwnGroups = now.groups().stream()
+                .filter(group -> Survival.of(group.survivesRegion()) == goal)
+                .filter(group -> group.survivesRegion() || group.voters().size() >= VoteBalancer.DEFAULT_VOTERS)
+                .filter(group -> store.replica(group.id().toString())
+                        .filter(replica ->
+                                replica.isLeader() && survivalOf(replica, now).isLessThan(goal))
+                        .isPresent())
+                .mapToLong(
+                        group -> group.isOnlyForMetadata() ? 1 : parts.loads().of(group.id()))
+                .sum();
+        if (goal != Survival.REGION || !isLeading) {
+            return inOwnGroups;
+        }
+        return inOwnGroups
+                + relocations.waiting().stream()
+                        .filter(database -> parts.locations().groupsOf(database, now).stream()
+                                .anyMatch(group -> !group.survivesRegion()
+                                        && database.placement().survivesRegionIn(group)))
+                        .count();
+    }
+
+    private Survival survivalOf(Replica leader, Topology now) {
+        List<NodeId> voters = Stream.concat(
+                        Stream.of(loader.self()),
+                        leader.members().otherVoters().stream().map(NodeId::new))
+                .toList();
+        return Survival.of(voters, voter -> voter.equals(loader.self()) || leader.keepsUp(voter.name()), now);
     }
 
     /** The work that keeps failing, for the doctor. */

@@ -9,9 +9,9 @@ import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.control.doctor.Finding;
 import io.meridian.control.records.RecordStore;
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
-import io.meridian.metadata.GroupSpec;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.DatabaseRecord;
@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,9 +37,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out the placement changes that records ask for, one at a time and in order of arrival.
  *
- * <p>The queue is derived from the records, which are marked until their change is done. It therefore survives restarts
- * and elections, and a database that is not marked is never moved. {@link #step} is for one thread at a time; the other
- * methods are thread-safe.
+ * <p>The queue is derived from the records, which are marked until their change is done, so it survives restarts and
+ * elections. Any other database is moved only if it is {@linkplain Locations#misplaced misplaced}. {@link #step} is for
+ * one thread at a time; the other methods are thread-safe.
  */
 final class Relocations {
     private static final Logger LOG = LoggerFactory.getLogger(Relocations.class);
@@ -56,6 +57,7 @@ final class Relocations {
     private final NodeClock clock;
     private final Supplier<Topology> topology;
     private final ManagedDatabases databases;
+    private final Catalog catalog;
     private final RecordStore store;
     private final Locations locations;
     private final OnDemandGroups groups;
@@ -66,12 +68,15 @@ final class Relocations {
     // The database whose change was started last, until its result has been checked.
     private volatile @Nullable Integer started;
     private long busyNanos;
+    // The topology version for which all databases were checked.
+    private final AtomicLong scannedVersion = new AtomicLong(-1);
 
     private record Request(PlacementRecord placement, Attempts attempts) {}
 
     Relocations(
             Supplier<Topology> topology,
             ManagedDatabases databases,
+            Catalog catalog,
             RecordStore store,
             Locations locations,
             OnDemandGroups groups,
@@ -81,6 +86,7 @@ final class Relocations {
         this.busyNanos = clock.nanos() - PAUSE_NANOS;
         this.topology = topology;
         this.databases = databases;
+        this.catalog = catalog;
         this.store = store;
         this.locations = locations;
         this.groups = groups;
@@ -90,15 +96,50 @@ final class Relocations {
         databases.records().all().forEach(record -> follow(record.getId()));
     }
 
-    private Optional<DatabaseRecord> pending(int id) {
-        return databases
-                .records()
-                .find(id)
-                .filter(record -> record.getState() == State.ACTIVE && record.getRelocation() != Relocation.NONE);
+    /** The database, if it is marked or misplaced. */
+    private Optional<Database> pending(int id) {
+        Optional<DatabaseRecord> record = databases.records().find(id);
+        return catalog.find(id)
+                .filter(database -> database.record().equals(record))
+                .or(() ->
+                        record.filter(found -> found.getState() == State.ACTIVE).map(Database::of))
+                .filter(database -> isMarked(database)
+                        || locations.misplaced(database, topology.get()).isPresent());
+    }
+
+    private static boolean isMarked(Database database) {
+        return database.record()
+                .filter(record -> record.getRelocation() != Relocation.NONE)
+                .isPresent();
+    }
+
+    /** Queues the databases that a new topology has made misplaced. */
+    private void scan() {
+        Topology now = topology.get();
+        if (!isBusy(now) && groups.supportsSurvival() && scannedVersion.get() != now.version()) {
+            catalog.databases().stream()
+                    .filter(database -> locations.misplaced(database, now).isPresent())
+                    .forEach(database -> follow(database.id()));
+            scannedVersion.set(now.version());
+        }
+    }
+
+    /** The databases that have yet to reach their placement. */
+    List<Database> waiting() {
+        scan();
+        synchronized (this) {
+            return queue.keySet().stream()
+                    .flatMap(id -> catalog.find(id).stream())
+                    .toList();
+        }
     }
 
     private synchronized void follow(int id) {
-        PlacementRecord wanted = pending(id).map(DatabaseRecord::getPlacement).orElse(null);
+        PlacementRecord wanted = pending(id)
+                .map(database -> database.record()
+                        .orElse(DatabaseRecord.getDefaultInstance())
+                        .getPlacement())
+                .orElse(null);
         Request known = queue.get(id);
         if (wanted == null) {
             queue.remove(id);
@@ -108,6 +149,7 @@ final class Relocations {
     }
 
     boolean hasWork() {
+        scan();
         return started != null || firstDue().isPresent();
     }
 
@@ -132,9 +174,11 @@ final class Relocations {
         try {
             store.sync();
             started = null;
-            DatabaseRecord record = pending(id).orElse(null);
-            if (record != null) {
-                advance(record, last != null);
+            Database database = pending(id).orElse(null);
+            if (database != null) {
+                advance(database, last != null);
+            } else {
+                follow(id);
             }
         } catch (RefusedException | TimeoutException | ControlException failed) {
             postpone(id, RETRIES.backoff(), String.valueOf(failed.getMessage()));
@@ -144,33 +188,45 @@ final class Relocations {
         }
     }
 
-    private static boolean isBusy(Topology now) {
+    static boolean isBusy(Topology now) {
         return now.isChanging() || now.move().isPresent();
     }
 
-    private void advance(DatabaseRecord record, boolean hasJustEnded)
+    private void advance(Database database, boolean hasJustEnded)
             throws RefusedException, TimeoutException, InterruptedException {
         Topology now = topology.get();
-        Database database = Database.of(record);
-        Group group = locations
-                .mainGroupOf(record, now)
-                .orElseThrow(() -> new RefusedException("the cluster lacks its group"));
-        GroupSpec wanted = Locations.wantedBy(record, group, now);
+        Locations.Misplaced next = locations.misplaced(database, now).orElse(null);
         if (isBusy(now)) {
-            started = hasJustEnded ? record.getId() : null;
-        } else if (wanted.matches(group, now)) {
+            started = hasJustEnded ? database.id() : null;
+        } else if (next == null) {
+            requireArrived(database, now);
             changes.recordLayout(database);
-            complete(record);
+            database.record().ifPresent(this::complete);
         } else if (hasJustEnded) {
-            // Otherwise the change has succeeded, and its owner has asked for another since.
-            AutomaticChanges.failureOfLast(now).ifPresent(failure -> postpone(record.getId(), AFTER_FAILURE, failure));
+            // Otherwise the change has succeeded, and other keys or another request remain.
+            AutomaticChanges.failureOfLast(now).ifPresent(failure -> postpone(database.id(), AFTER_FAILURE, failure));
         } else if (clock.nanos() - busyNanos >= PAUSE_NANOS) {
-            if (Locations.keepsItsGroup(wanted, group)) {
-                changes.place(database, group, wanted);
+            if (Locations.keepsItsGroup(next.wanted(), next.group())) {
+                changes.place(database, next.group(), next.wanted());
             } else {
-                changes.move(database, record.getUuid(), group, groups.obtain(wanted, loads::of));
+                changes.move(database, next.prefix(), next.group(), groups.obtain(next.wanted(), loads::of));
             }
-            started = record.getId();
+            started = database.id();
+        }
+    }
+
+    /** An owner takes the end of a change as the promise that the database survives what it has asked for. */
+    private void requireArrived(Database database, Topology now)
+            throws RefusedException, TimeoutException, InterruptedException {
+        if (database.record()
+                .filter(record -> locations.mainGroupOf(record, now).isEmpty())
+                .isPresent()) {
+            throw new RefusedException("the cluster lacks its group");
+        }
+        for (Group group : locations.groupsOf(database, now)) {
+            if (group.survivesRegion() && !groups.hasSpreadVoters(group)) {
+                throw new RefusedException("group " + group.id() + " is still changing its voters");
+            }
         }
     }
 
@@ -197,7 +253,7 @@ final class Relocations {
     }
 
     private String nameOf(int id) {
-        return databases.records().find(id).map(DatabaseRecord::getName).orElse("with id " + id);
+        return catalog.find(id).map(Database::name).orElse("with id " + id);
     }
 
     /** Some of the changes that keep failing, for the doctor. */

@@ -7,6 +7,7 @@ import io.meridian.control.placement.Locations;
 import io.meridian.management.json.Doc;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.Survival;
 import io.meridian.proto.Change;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.MoveProgress;
@@ -78,7 +79,7 @@ record ClusterMoves(
             DatabasePlacement from,
             DatabasePlacement to) {}
 
-    record DatabasePlacement(String home, List<String> readRegions, boolean dedicated) {}
+    record DatabasePlacement(String home, List<String> readRegions, boolean dedicated, String survive) {}
 
     static ClusterMoves of(
             ChangeProgress.Progress progress, Catalog catalog, DatabaseRecords records, Locations locations) {
@@ -139,7 +140,15 @@ record ClusterMoves(
                 record.getName(),
                 record.getLabel(),
                 now.modifyingState().isEmpty() ? "queued" : now.modifyingState(),
-                new DatabasePlacement(now.home(), now.readRegions(), now.isDedicated()),
-                new DatabasePlacement(home, readRegions, wanted.getDedicated()));
+                new DatabasePlacement(
+                        now.home(),
+                        now.readRegions(),
+                        now.isDedicated(),
+                        Survival.of(now.survivesRegion()).word()),
+                new DatabasePlacement(
+                        home,
+                        readRegions,
+                        wanted.getDedicated(),
+                        Survival.of(wanted.getSurvivesRegion()).word()));
     }
 }

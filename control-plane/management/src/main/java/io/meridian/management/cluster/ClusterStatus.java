@@ -6,6 +6,7 @@ import io.meridian.management.json.Doc;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Survival;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.Diagnostics;
 import io.meridian.proto.ReplicaDiagnostics;
@@ -52,6 +53,12 @@ record ClusterStatus(
             boolean metadata,
 
             @Doc("Whether it is reserved for one database.") boolean dedicated,
+
+            @Doc("The loss that it is meant to survive: node or region.")
+            String survive,
+
+            @Doc("The loss that it would survive now: nothing, node or region.")
+            String survives,
 
             @Doc("Absent if it has none. It is a silent node if healthy replicas follow that.") @Nullable
             String leader,
@@ -147,6 +154,8 @@ record ClusterStatus(
                 group.isStarting() ? "starting" : leader.isEmpty() ? "no-leader" : state,
                 group.id().equals(found.topology().metadataGroup().id()),
                 group.isDedicated(),
+                Survival.of(group.survivesRegion()).word(),
+                found.survivalOf(group).word(),
                 leader.orElse(null),
                 healthyVoters,
                 replicas);

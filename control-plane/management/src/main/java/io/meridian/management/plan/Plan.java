@@ -2,6 +2,7 @@
 package io.meridian.management.plan;
 
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.metadata.Survival;
 import io.meridian.metadata.TimeLimits;
 import io.meridian.proto.LimitsRecord;
 import java.util.ArrayList;
@@ -12,10 +13,15 @@ import java.util.List;
  *
  * @param limits always has memory, connections, script steps and time credit
  * @param isOffered whether accounts may choose it; an operator may assign any plan
+ * @param survivalMax the most that an account's database may ask to survive
  */
-public record Plan(String name, LimitsRecord limits, boolean isOffered) {
+public record Plan(String name, LimitsRecord limits, boolean isOffered, Survival survivalMax) {
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
+
+    public Plan(String name, LimitsRecord limits, boolean isOffered) {
+        this(name, limits, isOffered, Survival.REGION);
+    }
 
     /** The plans that exist without any setting, under Upstash's names. */
     public static List<Plan> builtIn() {

@@ -77,6 +77,7 @@ public final class DatabaseChanges {
         String account = call.principal().name();
         List<String> claimed = new ArrayList<>();
         Consumer<DatabaseRecord> beforeGroup = draft -> {
+            locations.requireLevelFor(draft.getPlacement());
             // Checked before the transaction too, because a group may be added for the database first.
             requireRoom(call, draft, true, draft.getPlacement().getDedicated());
             if (draft.getPlacement().getDedicated() && !call.principal().isOperator()) {

@@ -12,6 +12,9 @@ import io.meridian.metadata.AddressList;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Limit;
 import io.meridian.metadata.Names;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.Survival;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.ReadOnlyTopics;
 import io.meridian.proto.LimitsRecord;
@@ -30,6 +33,7 @@ final class DatabaseEdit {
 
     private final DatabaseRecord.Builder record;
     private final PlacementRecord promised;
+    private final String formerPlan;
     private final PlacementRecord.Builder placement;
     private final LimitsRecord defaults;
     private final Principal caller;
@@ -51,6 +55,7 @@ final class DatabaseEdit {
             DatabaseOptions options) {
         this.defaults = defaults;
         this.promised = promised;
+        this.formerPlan = before.getPlan();
         this.placement = promised.toBuilder();
         this.record = before.toBuilder();
         this.caller = caller;
@@ -59,18 +64,35 @@ final class DatabaseEdit {
 
     /** The record of a new database. */
     DatabaseRecord draft() {
+        requireSurvivalInPlan();
         return record.setPlacement(placement).build();
     }
 
     /** The next record of an existing database. Throws if its new placement needs a group that may not be added. */
     DatabaseRecord result(Locations locations) {
         if (placement.build().equals(promised)) {
+            requireSurvivalInPlan();
             return record.build();
         }
         if (!placement.getHome().equals(promised.getHome())) {
             record.setRelocation(DatabaseRecord.Relocation.NEW_HOME);
         }
         return locations.withReadRegions(draft(), placement.getReadRegionsList());
+    }
+
+    /** What an operator has granted may be kept, but not taken to another plan. */
+    private void requireSurvivalInPlan() {
+        boolean isGranted = caller.isOperator()
+                || (promised.getSurvivesRegion() && record.getPlan().equals(formerPlan));
+        Survival wanted = Survival.of(placement.getSurvivesRegion());
+        if (!isGranted
+                && options.plans()
+                        .find(record.getPlan())
+                        .filter(plan -> plan.survivalMax().isLessThan(wanted))
+                        .isPresent()) {
+            throw ApiErrors.forbidden("plan '" + record.getPlan()
+                    + "' does not allow surviving a region: choose another plan, or ask an operator");
+        }
     }
 
     /** Whether a setting was given that decides who has access, even with its current value. */
@@ -149,6 +171,39 @@ final class DatabaseEdit {
             changed.add("dedicated " + isDedicated);
         }
         return this;
+    }
+
+    /**
+     * Must follow the regions.
+     *
+     * @param namedRegions the request's read regions; if it names none, the nearest ones are added as needed
+     */
+    DatabaseEdit survive(@Nullable String word, @Nullable List<String> namedRegions) {
+        if (word != null) {
+            Survival survival = ApiErrors.validated(() -> Survival.parse(word));
+            placement.setSurvivesRegion(survival == Survival.REGION);
+            changed.add("survive " + survival.word());
+            int missing = VoterSpread.REGIONS - 1 - placement.getReadRegionsCount();
+            if (survival == Survival.REGION && missing > 0 && (namedRegions == null || namedRegions.isEmpty())) {
+                addNearestRegions(missing);
+            }
+        }
+        return this;
+    }
+
+    private void addNearestRegions(int count) {
+        List<String> present = List.copyOf(placement.getReadRegionsList());
+        List<RegionId> others = options.regions().regions().stream()
+                .filter(region -> !present.contains(region))
+                .map(RegionId::new)
+                .toList();
+        setReadRegions(Stream.concat(
+                        Echoed.readRegions(record, placement.getHome(), present).stream(),
+                        options.distances().get().nearestTo(new RegionId(placement.getHome()), others).stream()
+                                .limit(count)
+                                .map(region -> new Echoed.Spelling(region.name(), region.name())))
+                .toList());
+        changed.add("read regions " + placement.getReadRegionsList());
     }
 
     /** Replaces all limits by the plan's. */

@@ -87,6 +87,10 @@ public final class DatabaseEndpoints {
             @Doc("Gives it a Raft group of its own.") @Nullable
             Boolean dedicated,
 
+            @Doc("The loss that it survives: node, or region. That needs two read regions, by default the nearest.")
+            @Nullable
+            String survive,
+
             @Doc("The only addresses and CIDR blocks from which it may be used.") @Nullable
             List<String> allowedIps,
 
@@ -136,6 +140,10 @@ public final class DatabaseEndpoints {
             @Doc("Gives it a Raft group of its own.") @Nullable
             Boolean dedicated,
 
+            @Doc("The loss that it survives: node, or region. That needs two read regions, by default the nearest.")
+            @Nullable
+            String survive,
+
             @Doc("The only addresses and CIDR blocks from which it may be used.") @Nullable
             List<String> allowedIps,
 
@@ -164,6 +172,7 @@ public final class DatabaseEndpoints {
                             evictionPolicy,
                             consistency,
                             dedicated,
+                            survive,
                             allowedIps,
                             allowedIpRanges,
                             requiresSignature,
@@ -283,6 +292,7 @@ public final class DatabaseEndpoints {
                         .home(home)
                         .readRegions(body.readRegions())
                         .dedicated(body.dedicated())
+                        .survive(given(body.survive()).orElse(null), body.readRegions())
                         .plan(given(body.plan()).orElse(plans.defaultName()))
                         .limits(body.limits())
                         .eviction(body.eviction())
@@ -354,6 +364,7 @@ public final class DatabaseEndpoints {
                         .home(body.primaryRegion())
                         .readRegions(body.readRegions())
                         .dedicated(body.dedicated())
+                        .survive(body.survive(), body.readRegions())
                         .plan(body.plan())
                         .limits(body.limits())
                         .eviction(body.eviction())

@@ -14,6 +14,7 @@ import io.meridian.management.region.Addresses;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.HostPort;
+import io.meridian.metadata.Survival;
 import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
@@ -208,6 +209,7 @@ public final class DatabaseViews {
                 policy.isEmpty() ? EvictionPolicy.NOEVICTION.configName() : policy,
                 new DefaultConsistency(record.getRespConsistency(), record.getRestConsistency()),
                 placement.getDedicated(),
+                Survival.of(placement.getSurvivesRegion()).word(),
                 states.isAsleep(record).orElse(null),
                 states.memoryShareBytes(record).orElse(null),
                 record.getRequiresSignature(),

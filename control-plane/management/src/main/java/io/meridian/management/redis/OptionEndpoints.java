@@ -7,8 +7,12 @@ import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Doc;
 import io.meridian.management.plan.DatabaseLimits;
 import io.meridian.metadata.RegionId;
+import io.meridian.metadata.RoundTrips;
 import io.netty.handler.codec.http.HttpMethod;
+import java.math.BigDecimal;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Lists the regions and plans that a new database can have. */
 public final class OptionEndpoints {
@@ -18,11 +22,18 @@ public final class OptionEndpoints {
     record RegionOption(
             String name,
             List<String> aliases,
-            @Doc("Whether the node that answers is in it.") boolean local) {}
+            @Doc("Whether the node that answers is in it.") boolean local,
+
+            @Doc("The measured round trip to each other region. A database that survives a region adds the shortest "
+                    + "of its voters' to each write.")
+            Map<String, BigDecimal> roundTripMillis) {}
 
     record PlanOption(
             String name,
             DatabaseLimits limits,
+
+            @Doc("The most that its databases may ask to survive: node or region.")
+            String surviveMax,
 
             @Doc("Whether a database gets it if its creator names none.")
             boolean isDefault) {}
@@ -43,9 +54,24 @@ public final class OptionEndpoints {
     }
 
     private List<RegionOption> regions() {
+        RoundTrips roundTrips = options.distances().get();
         return options.regions().regions().stream()
-                .map(name -> new RegionOption(name, options.regions().aliasesOf(name), name.equals(ownRegion.name())))
+                .map(name -> new RegionOption(
+                        name,
+                        options.regions().aliasesOf(name),
+                        name.equals(ownRegion.name()),
+                        millisFrom(new RegionId(name), roundTrips)))
                 .toList();
+    }
+
+    private Map<String, BigDecimal> millisFrom(RegionId from, RoundTrips roundTrips) {
+        Map<String, BigDecimal> millis = new TreeMap<>();
+        for (String to : options.regions().regions()) {
+            roundTrips
+                    .between(from, new RegionId(to))
+                    .ifPresent(time -> millis.put(to, BigDecimal.valueOf(time.toNanos() / 100_000, 1)));
+        }
+        return millis;
     }
 
     private List<PlanOption> plans(ApiCall call) {
@@ -53,6 +79,7 @@ public final class OptionEndpoints {
                 .map(plan -> new PlanOption(
                         plan.name(),
                         DatabaseLimits.of(plan.limits()),
+                        plan.survivalMax().word(),
                         plan.name().equals(options.plans().defaultName())))
                 .toList();
     }

@@ -22,6 +22,7 @@ final class Placements {
                 : Stream.concat(Stream.of(asked.getHome()), asked.getReadRegionsList().stream());
         return PlacementRecord.newBuilder()
                 .setHome(home)
+                .setSurvivesRegion(asked.getSurvivesRegion())
                 .addAllReadRegions(
                         regions.filter(region -> !region.equals(home)).sorted().toList())
                 .setDedicated(

@@ -111,6 +111,9 @@ public record RedisDatabase(
         DefaultConsistency consistency,
         @Doc("Whether it has a Raft group of its own.") boolean dedicated,
 
+        @Doc("The loss that it asks to survive: node or region. It holds once 'modifying_state' is empty.")
+        String survive,
+
         @Doc("Whether it has left the memory of this node; absent if the node has no replica.") @Nullable
         Boolean asleep,
 

@@ -31,9 +31,12 @@ import java.util.stream.Stream;
  * <pre>
  * region-claims/ACCOUNT  lines of "MILLIS HOME REGION...": until when a group may still be added, and its kind
  * </pre>
+ *
+ * <p>The home has the suffix {@code +} if the group survives a region.
  */
 final class RegionClaims {
     private static final String PREFIX = "region-claims/";
+    private static final String SURVIVES_REGION = "+";
 
     /** Longer than a creation waits for its group. */
     private static final long PENDING_MILLIS = TimeUnit.SECONDS.toMillis(40);
@@ -90,12 +93,16 @@ final class RegionClaims {
     }
 
     private static GroupSpec kindOf(PlacementRecord placement) {
-        return kindOf(placement.getHome(), placement.getReadRegionsList());
+        return GroupSpec.of(placement, "");
     }
 
     private static GroupSpec kindOf(String home, List<String> regions) {
         return new GroupSpec(
-                new RegionId(home), regions.stream().map(RegionId::new).collect(Collectors.toSet()), "");
+                new RegionId(home.replace(SURVIVES_REGION, "")),
+                regions.stream().map(RegionId::new).collect(Collectors.toSet()),
+                "",
+                home.endsWith(SURVIVES_REGION),
+                false);
     }
 
     private static Map<GroupSpec, Long> read(RecordBatch batch, String account) {
@@ -110,7 +117,8 @@ final class RegionClaims {
 
     private static void write(RecordBatch batch, String account, Map<GroupSpec, Long> claims) {
         String lines = claims.entrySet().stream()
-                .map(claim -> claim.getValue() + " " + claim.getKey().home().name() + " "
+                .map(claim -> claim.getValue() + " " + claim.getKey().home().name()
+                        + (claim.getKey().survivesRegion() ? SURVIVES_REGION : "") + " "
                         + claim.getKey().regions().stream().map(RegionId::name).collect(Collectors.joining(" ")))
                 .collect(Collectors.joining("\n"));
         batch.put(PREFIX + account, ByteString.copyFromUtf8(lines));
