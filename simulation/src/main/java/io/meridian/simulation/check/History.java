@@ -21,6 +21,7 @@ public final class History {
     private final Set<String> confirmed = new HashSet<>();
     private final List<Restore> databaseRestores = new ArrayList<>();
     private final List<Restore> clusterRestores = new ArrayList<>();
+    private final Set<String> exposed = new HashSet<>();
     private int values;
     private int sessions;
     private int failovers;
@@ -89,9 +90,16 @@ public final class History {
         return hasFailover() ? replicatedUntilNanos : Long.MAX_VALUE;
     }
 
-    /** When the first failover, or the first restore of this database, began; {@link Long#MAX_VALUE} if none has. */
+    /** Records that a database has been in a group that a failover may concern. */
+    public void exposeToFailovers(Database database) {
+        exposed.add(database.label());
+    }
+
+    /** When the first failover or restore of this database began; {@link Long#MAX_VALUE} if none has. */
     long cutNanos(Database database) {
-        return restoresOf(database).stream().mapToLong(Restore::requestedNanos).reduce(firstFailoverNanos, Math::min);
+        return restoresOf(database).stream()
+                .mapToLong(Restore::requestedNanos)
+                .reduce(exposed.contains(database.label()) ? firstFailoverNanos : Long.MAX_VALUE, Math::min);
     }
 
     /** Records that a failover may begin. */

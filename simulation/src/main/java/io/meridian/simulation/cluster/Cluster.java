@@ -293,4 +293,10 @@ public final class Cluster {
                 .map(io.meridian.metadata.Database::name)
                 .findFirst();
     }
+
+    /** A database's main group in the newest topology. */
+    public Optional<Group> groupOf(Database database) {
+        return mainGroupOf(database.name())
+                .flatMap(name -> topology().flatMap(known -> known.findGroup(GroupId.parse(name))));
+    }
 }

@@ -26,6 +26,9 @@ public final class Configuration {
 
     /** @param listed the nodes under {@code regions} */
     NodeConfig of(String cluster, boolean isNew, Machine machine, Collection<Machine> listed) {
+        boolean survivesRegion = shape.spread() == Shape.Spread.ALL
+                && listed.stream().map(Machine::region).distinct().count()
+                        == shape.regions().size();
         StringBuilder yaml = new StringBuilder("""
             cluster: %s
             node: %s
@@ -39,14 +42,14 @@ public final class Configuration {
             threads: {event-loops: 1, transport: nio}
             raft: {snapshot-interval: %ds, retained-log-bytes: %s}
             backup: {folder: %s, archive-interval: 1s}
-            placement: {empty-group-timeout: 5s}
+            placement: {empty-group-timeout: 5s, spread-metadata: %s}
             queue: {destinations: {allow: 10.0.0.0/8}}
             management:
               token-key: simulation-0123456789-0123456789-0123456789
               accounts: {owner: {key: %s}}
               per-owner: {dedicated: 2}
             databases:
-              %s: {id: 0, home: %s, users: {default: {token: %s}}}
+              %s: {id: 0, home: %s, survive: %s, users: {default: {token: %s}}}
             regions:
             """.formatted(
                         cluster,
@@ -60,9 +63,11 @@ public final class Configuration {
                         shape.snapshotSeconds(),
                         shape.retainsLog() ? "1GiB" : "0",
                         backups,
+                        shape.spread() != Shape.Spread.NONE,
                         API_KEY,
                         DATABASE,
                         shape.regions().getFirst(),
+                        survivesRegion ? "region" : "node",
                         DATABASE_TOKEN));
         for (String region : listed.stream().map(Machine::region).distinct().toList()) {
             boolean hasGroups =

@@ -13,6 +13,7 @@ public enum Invariant {
     RESTORES("a restore yields a state that each group once had, or refuses"),
     REVOCATIONS("deleted databases, refused creations and revoked tokens stay so, and created databases stay"),
     LIVENESS("once the faults end, the runbooks lead to a healthy cluster within 120 seconds"),
+    SURVIVAL("within ten seconds of a region's outage, a database that survives one takes writes in the other regions"),
     SHORT_SWITCH("while all nodes respond, a move leaves keys unserved for at most its pause and two seconds"),
     NO_CRASH("a node starts, and none of its threads dies, unless its disk fails"),
     /** Not a property of the product. */

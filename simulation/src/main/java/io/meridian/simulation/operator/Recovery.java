@@ -40,7 +40,8 @@ public final class Recovery {
     private static final Set<String> HARMLESS = Set.of("set-aside", "disk-hangs");
 
     /** What it may say while a node is down for good. */
-    private static final Set<String> OF_A_BROKEN_NODE = Set.of("node-silent", "no-spare-voter", "few-replicas");
+    private static final Set<String> OF_A_BROKEN_NODE =
+            Set.of("node-silent", "no-spare-voter", "few-replicas", "survival-at-risk");
 
     private final Cluster cluster;
     private final Scheduler scheduler;

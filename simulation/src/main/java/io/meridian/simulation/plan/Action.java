@@ -16,6 +16,8 @@ public enum Action {
     SWITCHOVER(Kind.TOPOLOGY_CHANGE),
     /** Changes the regions of a managed database. */
     RELOCATE(Kind.OPERATION),
+    /** Makes a managed database survive a region if it does not, and otherwise only a node. */
+    CHANGE_SURVIVAL(Kind.OPERATION),
     /** Loses the target's region, fails it over, and brings it back. */
     FAILOVER(Kind.OPERATION),
     REPLAY(Kind.OPERATION),
@@ -44,6 +46,8 @@ public enum Action {
     NODE_PARTITION(Kind.FAULT),
     ONE_WAY_PARTITION(Kind.FAULT),
     REGION_PARTITION(Kind.FAULT),
+    /** The target's region crashes, loses power, or is cut off in one or both directions. Nobody fails it over. */
+    REGION_OUTAGE(Kind.FAULT),
     SLOW_LINK(Kind.FAULT),
     /** One group's entries do not reach other regions, while all other messages do. */
     LAGGING_LOG(Kind.FAULT),
@@ -87,6 +91,7 @@ public enum Action {
                         PLACE_PREFIX,
                         CANCEL_MOVE,
                         RELOCATE,
+                        CHANGE_SURVIVAL,
                         BACK_UP_DATABASE,
                         RESTORE_DATABASE,
                         SLEEP,

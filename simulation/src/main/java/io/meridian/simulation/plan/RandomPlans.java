@@ -38,10 +38,15 @@ public final class RandomPlans {
             Action.RESTORE_CLUSTER);
 
     private static final Set<Action> MOVES =
-            EnumSet.of(Action.MOVE, Action.PLACE_PREFIX, Action.CANCEL_MOVE, Action.RELOCATE);
+            EnumSet.of(Action.MOVE, Action.PLACE_PREFIX, Action.CANCEL_MOVE, Action.RELOCATE, Action.CHANGE_SURVIVAL);
 
-    private static final Set<Action> ON_MANAGED =
-            EnumSet.of(Action.RELOCATE, Action.BACK_UP_DATABASE, Action.RESTORE_DATABASE, Action.ROTATE, Action.DELETE);
+    private static final Set<Action> ON_MANAGED = EnumSet.of(
+            Action.RELOCATE,
+            Action.CHANGE_SURVIVAL,
+            Action.BACK_UP_DATABASE,
+            Action.RESTORE_DATABASE,
+            Action.ROTATE,
+            Action.DELETE);
 
     /** The actions whose effects span groups or replicas, or that a failover must not undo. */
     private static final List<Action> INTERRUPTED = List.of(
@@ -116,7 +121,8 @@ public final class RandomPlans {
     public static Plan of(long seed) {
         RandomPlans plans = new RandomPlans(seed);
         return switch (Math.floorMod(seed, 16)) {
-            case 1, 9, 11 -> plans.drawFailoverOfMove();
+            case 11 -> plans.drawOutage();
+            case 1, 9 -> plans.drawFailoverOfMove();
             case 3 -> plans.drawRestoreOfMove();
             case 5, 13 -> plans.drawSplitBrain();
             default -> plans.draw();
@@ -169,6 +175,21 @@ public final class RandomPlans {
             steps.add(step(trigger, delayMillis, action));
         }
         return planOf(all);
+    }
+
+    /** An outage of a region, a change of what the database survives just before or during it, and one more step. */
+    private Plan drawOutage() {
+        database = random.nextInt(4) == 0 ? 0 : 1;
+        List<Action> first = new ArrayList<>(List.of(
+                Action.REGION_OUTAGE, oneOf(List.of(Action.CHANGE_SURVIVAL, Action.CHANGE_SURVIVAL, Action.CREATE))));
+        Collections.shuffle(first, random);
+        steps.add(step(Trigger.IDLE, upTo(1_000), first.getFirst()));
+        steps.add(step(nextTrigger(first.getLast()), upTo(3_000), first.getLast()));
+        steps.add(step(
+                Trigger.IDLE,
+                upTo(10_000),
+                oneOf(List.of(Action.REGION_OUTAGE, Action.CHANGE_SURVIVAL, Action.FAILOVER, Action.CHANGE_MEMBERS))));
+        return planOf(actions());
     }
 
     /** A failover, operations in the region that it loses, and one more once the survivors have taken over. */
@@ -226,11 +247,21 @@ public final class RandomPlans {
 
     private Plan planOf(List<Action> all, Shape shape) {
         int spare = shape.nodes().indexOf(3);
+        int machinesBefore = shape.nodes().stream()
+                .limit(Math.max(0, spare))
+                .mapToInt(count -> count)
+                .sum();
         boolean leavesNodeBroken = spare >= 0 && !all.contains(Action.RESTORE_CLUSTER) && random.nextBoolean();
         if (leavesNodeBroken) {
-            // The regions before it have one node each, and the choice is the number of the machine.
+            // The choice is the number of the machine.
             steps.add(new Step(
-                    Trigger.AT_ONCE, upTo(5_000), Action.CRASH, Target.ANY, 0, spare + random.nextInt(3), 300));
+                    Trigger.AT_ONCE,
+                    upTo(5_000),
+                    Action.CRASH,
+                    Target.ANY,
+                    0,
+                    machinesBefore + random.nextInt(3),
+                    300));
         }
         return new Plan(seed, shape, random.nextInt(10_000), clientsFor(all), leavesNodeBroken, steps);
     }
@@ -348,7 +379,17 @@ public final class RandomPlans {
         boolean needsVoters = actions.contains(Action.LOST_DISK)
                 || actions.contains(Action.DAMAGED_SLEEP_FILE)
                 || random.nextInt(3) == 0;
+        if (isAboutSurvival()) {
+            return shapeOf(oneOf(
+                    needsVoters
+                            ? List.of(List.of(3, 2, 1), List.of(2, 1, 3))
+                            : List.of(List.of(1, 1, 1), List.of(2, 2, 1))));
+        }
         return shapeOf(oneOf(needsVoters ? WITH_THREE_VOTERS : SMALL));
+    }
+
+    private boolean isAboutSurvival() {
+        return actions().contains(Action.CHANGE_SURVIVAL) || actions().contains(Action.REGION_OUTAGE);
     }
 
     private Shape shapeOf(List<Integer> nodes) {
@@ -357,7 +398,10 @@ public final class RandomPlans {
                 random.nextInt(4) == 0 ? 2 : 1,
                 oneOf(List.of(4, 30, 80, 160)),
                 oneOf(List.of(2, 5, 15, 1_800)),
-                random.nextInt(4) != 0);
+                random.nextInt(4) != 0,
+                random.nextInt(isAboutSurvival() ? 8 : 2) == 0
+                        ? Shape.Spread.NONE
+                        : oneOf(List.of(Shape.Spread.MANAGED, Shape.Spread.ALL)));
     }
 
     private List<Clients> clientsFor(List<Action> actions) {

@@ -11,11 +11,23 @@ import java.util.List;
  * @param roundTripMillis between two regions
  * @param snapshotSeconds short, so that snapshots meet everything else
  * @param retainsLog whether replicas keep their log for a region that lags
+ * @param spread what survives a region, if there are three
  */
-public record Shape(List<Integer> nodes, int groups, int roundTripMillis, int snapshotSeconds, boolean retainsLog) {
+public record Shape(
+        List<Integer> nodes, int groups, int roundTripMillis, int snapshotSeconds, boolean retainsLog, Spread spread) {
     private static final List<String> REGIONS = List.of("ap", "eu", "us");
 
+    /** Which groups have voters in three regions. */
+    public enum Spread {
+        NONE,
+        /** The metadata group, and those of most managed databases. */
+        MANAGED,
+        /** Also that of the configured database. */
+        ALL
+    }
+
     public Shape {
+        spread = nodes.size() < REGIONS.size() ? Spread.NONE : spread;
         nodes = List.copyOf(nodes);
         if (nodes.isEmpty()
                 || nodes.size() > REGIONS.size()
@@ -32,6 +44,6 @@ public record Shape(List<Integer> nodes, int groups, int roundTripMillis, int sn
     }
 
     Shape withNodes(List<Integer> other) {
-        return new Shape(other, groups, roundTripMillis, snapshotSeconds, retainsLog);
+        return new Shape(other, groups, roundTripMillis, snapshotSeconds, retainsLog, spread);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.scenario;
 
+import io.meridian.metadata.Topology;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.check.LostWrites;
 import io.meridian.simulation.check.ReplicaWatch;
@@ -78,7 +79,8 @@ final class Scenario {
     static Report run(Plan plan, Scheduler scheduler, Path folder, boolean keepsTimeline) throws IOException {
         Network network = new Network(scheduler, Duration.ofMillis(plan.shape().roundTripMillis()));
         Signals signals = new Signals();
-        boolean mayLosePower = plan.has(Action.POWER_LOSS) || plan.has(Action.FAILOVER);
+        boolean mayLosePower =
+                plan.has(Action.POWER_LOSS) || plan.has(Action.FAILOVER) || plan.has(Action.REGION_OUTAGE);
         try (Disks disks = new Disks(scheduler, folder, mayLosePower, signals::fire);
                 Timeline timeline = new Timeline(scheduler)) {
             Scenario scenario =
@@ -153,9 +155,24 @@ final class Scenario {
     /** The cluster remembers which nodes have been irreplaceable. */
     private void watchTopology() {
         while (!scheduler.harness().isKilled()) {
-            var _ = cluster.topology();
+            Optional<Topology> now = cluster.topology();
+            databases.stream()
+                    .filter(database -> database.exists()
+                            && now.filter(known -> isSpared(database, known)).isEmpty())
+                    .forEach(history::exposeToFailovers);
             scheduler.sleep(50);
         }
+    }
+
+    /** Whether a database survives a region, so that the failover of other groups must not affect it. */
+    private boolean isSpared(Database database, Topology now) {
+        return !plan.has(Action.PLACE_PREFIX)
+                && now.move().isEmpty()
+                && now.metadataEpoch() == 0
+                && cluster.groupOf(database)
+                        .filter(group -> group.survivesRegion()
+                                && group.lineage().getEpoch().getNumber() == 0)
+                        .isPresent();
     }
 
     /** The databases whose data must still be there. */

@@ -3,6 +3,8 @@ package io.meridian.simulation.step;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.chaos.history.Outcome;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.Survival;
 import io.meridian.simulation.check.Activities.Effect;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.check.Restore;
@@ -12,6 +14,7 @@ import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.operator.Admin;
 import io.meridian.simulation.operator.Owner;
+import io.meridian.simulation.plan.Shape;
 import io.meridian.simulation.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,12 +37,14 @@ final class DatabaseSteps {
     private final Admin admin;
     private final Owner owner;
     private final History history;
+    private final boolean prefersSpread;
     // By the database's label.
     private final Map<String, Backup> backups = new HashMap<>();
 
     private record Backup(String id, long requestedNanos, long doneNanos) {}
 
-    DatabaseSteps(Cluster cluster, Admin admin, Owner owner, History history) {
+    DatabaseSteps(Cluster cluster, Admin admin, Owner owner, History history, Shape shape) {
+        this.prefersSpread = shape.spread() != Shape.Spread.NONE;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.admin = admin;
@@ -58,8 +63,17 @@ final class DatabaseSteps {
     Map<String, Object> placement(SplittableRandom random) {
         List<String> others = new ArrayList<>(cluster.regions());
         String home = others.remove(random.nextInt(others.size()));
-        others.removeIf(_ -> random.nextInt(5) == 0);
-        return Map.of("primary_region", home, "read_regions", others, "dedicated", random.nextInt(5) == 0);
+        boolean survivesRegion = prefersSpread && random.nextInt(4) != 0;
+        others.removeIf(_ -> random.nextInt(5) == 0 && !survivesRegion);
+        return Map.of(
+                "primary_region",
+                home,
+                "read_regions",
+                others,
+                "dedicated",
+                random.nextInt(5) == 0,
+                "survive",
+                Survival.of(survivesRegion).word());
     }
 
     Effect create(Attempt attempt) {
@@ -91,9 +105,20 @@ final class DatabaseSteps {
     }
 
     Effect relocate(Attempt attempt) {
+        return change(attempt, placement(attempt.random()));
+    }
+
+    Effect changeSurvival(Attempt attempt) {
+        boolean survivesRegion = cluster.groupOf(attempt.database())
+                .filter(Group::survivesRegion)
+                .isPresent();
+        return change(attempt, Map.of("survive", Survival.of(!survivesRegion).word()));
+    }
+
+    private Effect change(Attempt attempt, Map<String, Object> placement) {
         return onManaged(attempt, database -> {
             String path = "database/" + database.uuid();
-            Http.Response response = owner.send(attempt.node(), "PATCH", path, placement(attempt.random()));
+            Http.Response response = owner.send(attempt.node(), "PATCH", path, placement);
             if (response.outcome() == Outcome.OK
                     && response.json().path("modifying_state").asText().isEmpty()) {
                 return Effect.NONE;

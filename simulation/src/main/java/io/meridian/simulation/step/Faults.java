@@ -40,6 +40,14 @@ final class Faults {
     /** The guarantees cover the loss of one disk, or of one node. */
     private boolean hasLostCopy;
 
+    private enum Outage {
+        CRASH,
+        POWER_LOSS,
+        CUT_OFF,
+        CANNOT_SEND,
+        CANNOT_RECEIVE
+    }
+
     Faults(Cluster cluster, boolean leavesNodeBroken) {
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
@@ -247,6 +255,27 @@ final class Faults {
         }
         announce(attempt, "regions " + region + " and " + other + " cannot reach each other", region, other);
         return lastUntil(attempt, separate(region, other));
+    }
+
+    /** Returns what brings the target's region back. */
+    Runnable takeRegionDown(Attempt attempt) {
+        String region = attempt.target().region();
+        List<Machine> machines = cluster.machinesOf(region);
+        Predicate<Host> isInside = host -> host.region().equals(region);
+        Outage outage = attempt.oneOf(List.of(Outage.values()));
+        announce(attempt, "region " + region + " has the outage " + outage, region);
+        return switch (outage) {
+            case CRASH -> {
+                machines.forEach(Machine::hold);
+                yield () -> machines.forEach(Machine::release);
+            }
+            case POWER_LOSS -> cutPower(machines);
+            case CUT_OFF -> isolate(isInside);
+            case CANNOT_SEND ->
+                add(LinkFault.cut(betweenNodes((from, to) -> isInside.test(from) && !isInside.test(to))));
+            case CANNOT_RECEIVE ->
+                add(LinkFault.cut(betweenNodes((from, to) -> !isInside.test(from) && isInside.test(to))));
+        };
     }
 
     /** Cuts the links between two regions. */

@@ -2,6 +2,7 @@
 package io.meridian.simulation.step;
 
 import io.meridian.metadata.Topology;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.MoveRecord;
 import io.meridian.simulation.check.Activities;
 import io.meridian.simulation.check.Activities.Effect;
@@ -18,6 +19,7 @@ import io.meridian.simulation.operator.Replays;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Pair;
 import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.plan.Shape;
 import io.meridian.simulation.plan.Step;
 import io.meridian.simulation.plan.Target;
 import io.meridian.simulation.plan.Trigger;
@@ -89,7 +91,7 @@ public final class Steps {
         this.topology = new TopologySteps(cluster, parts.admin(), signals, activities);
         this.failover = new FailoverStep(cluster, parts.admin(), parts.history(), activities, faults);
         this.backups = new ClusterBackupSteps(cluster, parts.admin(), parts.history(), activities, replicas);
-        this.managed = new DatabaseSteps(cluster, parts.admin(), owner, parts.history());
+        this.managed = new DatabaseSteps(cluster, parts.admin(), owner, parts.history(), plan.shape());
         this.replays = new Replays(cluster, parts.admin());
     }
 
@@ -110,6 +112,16 @@ public final class Steps {
                 () -> owner.create(cluster.anyServing(), database, placement).status() == 200,
                 Duration.ofSeconds(60))) {
             throw Invariant.LIVENESS.violated("a new cluster cannot create a database");
+        }
+        // In the other plans, the steps meet the first changes of a new cluster.
+        if (plan.shape().spread() != Shape.Spread.NONE
+                && plan.placement() % 5 != 0
+                && !scheduler.await(
+                        () -> cluster.topology()
+                                .filter(now -> !now.isChanging() && VoterSpread.isSpread(now.metadataGroup(), now))
+                                .isPresent(),
+                        Duration.ofSeconds(60))) {
+            throw Invariant.LIVENESS.violated("a new cluster does not spread its metadata group");
         }
         if (plan.has(Action.REVOKE_USER)) {
             databases.stream().filter(Database::exists).forEach(owner::addUser);
@@ -227,6 +239,7 @@ public final class Steps {
             case CANCEL_MOVE -> topology.cancelMove(attempt);
             case CHANGE_MEMBERS -> topology.changeMembers(attempt);
             case SWITCHOVER -> topology.switchOver(attempt);
+            case CHANGE_SURVIVAL -> managed.changeSurvival(attempt);
             case RELOCATE -> managed.relocate(attempt);
             case FAILOVER ->
                 failover.perform(attempt, plan.steps().stream().anyMatch(step -> step.target() == Target.LOST_REGION));
@@ -257,6 +270,7 @@ public final class Steps {
             case NODE_PARTITION -> faults.partitionNode(attempt);
             case ONE_WAY_PARTITION -> faults.partitionOneWay(attempt);
             case REGION_PARTITION -> faults.partitionRegion(attempt);
+            case REGION_OUTAGE -> new OutageStep(plan, cluster, activities, faults).perform(attempt);
             case SLOW_LINK -> faults.slowDownLink(attempt);
             case LAGGING_LOG -> faults.holdBackLog(attempt);
             case CLOCK_SKEW -> faults.skewClock(attempt);
