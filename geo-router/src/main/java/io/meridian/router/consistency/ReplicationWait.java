@@ -14,6 +14,7 @@ import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Peers;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the regions other than the home region in which a node has applied a session's writes (WAIT, WAITAOF). */
+/** Counts the regions other than the leader's in which a node has applied a session's writes (WAIT, WAITAOF). */
 final class ReplicationWait implements SessionWaits.Wait {
     /** The delay before asking again a node that did not answer, or had not synced its log. */
     static final long RETRY_MILLIS = 100;
@@ -72,15 +73,13 @@ final class ReplicationWait implements SessionWaits.Wait {
 
     /**
      * Whether the home region certainly has all acknowledged writes. A switchover names the new home region while the
-     * old voters still accept writes. Until the new region leads, all regions are asked, and the count is reduced by
-     * one.
+     * old voters still accept writes, and voters in several regions can commit without it. Unless it leads, all regions
+     * are then asked, and the count is reduced by one.
      */
     private static boolean hasWritesAtHome(Topology topology, GroupRoute route) {
-        return !topology.isChanging()
-                || route.leader()
-                        .flatMap(topology::regionOf)
-                        .filter(region -> region.name().equals(route.homeRegion()))
-                        .isPresent();
+        boolean mayCommitElsewhere = topology.isChanging()
+                || topology.findGroup(route.id()).filter(topology::spansRegions).isPresent();
+        return !mayCommitElsewhere || route.leaderRegion(topology).equals(Optional.of(route.homeRegion()));
     }
 
     /** The region count that is known without asking other nodes: 1 if this node's region qualifies, otherwise 0. */
@@ -112,7 +111,7 @@ final class ReplicationWait implements SessionWaits.Wait {
         return ((Reply.Int) (reply instanceof Reply.Array pair ? pair.items().getLast() : reply)).value();
     }
 
-    /** WAITAOF's first number is about the home region, where every acknowledged write is on disk. */
+    /** WAITAOF's first number is about the voters, where every acknowledged write is on disk. */
     private Reply reply(int count) {
         return durability == Durability.DISK
                 ? new Reply.Array(List.of(Reply.ONE, Reply.Int.of(count)))

@@ -235,6 +235,11 @@ public final class GroupRoute {
         return Optional.of(other);
     }
 
+    /** The region of the {@link #leader}, which need not be the home region. */
+    public Optional<String> leaderRegion(Topology topology) {
+        return leader().flatMap(topology::regionOf).map(RegionId::name);
+    }
+
     /** Trusts the local replica's leader again, because its information is now newer than any hint. */
     public void leaderChanged() {
         deniedLeader = "";

@@ -420,7 +420,9 @@ public final class Reads {
      * become fresh enough in time, or if the leader is in this region and would answer sooner.
      */
     long localWaitMillis(GroupRoute route, Consistency level) {
-        boolean isLeaderNear = route.homeRegion().equals(context.region());
+        boolean isLeaderNear = route.leaderRegion(context.topology())
+                .orElseGet(route::homeRegion)
+                .equals(context.region());
         return isTooStale(route, level, isLeaderNear ? 0 : STALENESS_REFRESH_MILLIS) ? 0 : context.localWaitMillis();
     }
 
