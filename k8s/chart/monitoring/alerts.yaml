@@ -114,6 +114,16 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} has no leader and accepts no writes.
           runbook_url: docs/runbooks.md#a-lost-region
+      # Leaders report it, so only the sum lasts through an election. The delay allows for a rolling restart.
+      - alert: MeridianSurvivalAtRisk
+        expr: >-
+          sum by (cluster, survive) (meridian_databases_at_risk * on (job, instance) group_left (cluster) meridian_node)
+          > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Databases of cluster {{ $labels.cluster }} should survive the loss of a {{ $labels.survive }}, but would not.
+          runbook_url: docs/runbooks.md#survival-at-risk
       # The threshold is above what a rolling restart of three nodes causes.
       - alert: MeridianLeaderChangesOften
         expr: >-

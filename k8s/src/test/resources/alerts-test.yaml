@@ -49,6 +49,24 @@ tests:
               summary: Reads of group us/0 on a may be more than 10 s stale.
               runbook_url: docs/runbooks.md#health
 
+  - name: databases stay at risk through an election, others only during a restart
+    input_series:
+      - {series: 'meridian_node{instance="a", cluster="shop"}', values: 1x30}
+      - {series: 'meridian_node{instance="b", cluster="shop"}', values: 1x30}
+      - {series: 'meridian_databases_at_risk{instance="a", survive="region"}', values: 2x5 0x24}
+      - {series: 'meridian_databases_at_risk{instance="b", survive="region"}', values: 0x5 2x9 0x14}
+      - {series: 'meridian_databases_at_risk{instance="b", survive="node"}', values: 0x8 1x4 0x16}
+    alert_rule_test:
+      - {alertname: MeridianSurvivalAtRisk, eval_time: 9m, exp_alerts: []}
+      - alertname: MeridianSurvivalAtRisk
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, survive: region}
+            exp_annotations:
+              summary: Databases of cluster shop should survive the loss of a region, but would not.
+              runbook_url: docs/runbooks.md#survival-at-risk
+      - {alertname: MeridianSurvivalAtRisk, eval_time: 20m, exp_alerts: []}
+
   - name: one region has lost a node, another its last
     input_series:
       - {series: 'meridian_node{instance="a", cluster="shop", region="eu", node="a"}', values: 1x9 stale}
