@@ -19,7 +19,10 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
     static final SettingTable TABLE = new SettingTable();
 
     private static final SettingType<BigDecimal> PRICE = new SettingType<>(
-            "a price with at most " + Prices.DECIMALS + " decimals, like 0.2", BillingSettings::parsePrice, false);
+            "a price with at most " + Prices.DECIMALS + " decimals, like 0.2", BillingSettings::parseDecimal, false);
+
+    private static final SettingType<BigDecimal> FACTOR = new SettingType<>(
+            "a factor with at most " + Prices.DECIMALS + " decimals, like 1.5", BillingSettings::parseDecimal, false);
 
     private static final SettingType<String> CODE =
             new SettingType<>("a currency code of three capital letters, like EUR", BillingSettings::parseCode, false);
@@ -43,6 +46,11 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
             "billing.per-gib-month-on-disk",
             PRICE,
             "The price of keeping 1 GiB of records for a calendar month, with any number of replicas.");
+    static final Setting<BigDecimal> REGION_SURVIVAL = TABLE.withDefault(
+            "billing.region-survival-factor",
+            FACTOR,
+            "1",
+            "Multiplies a database's costs on each UTC day on which it asked to survive a region at any time.");
     static final Setting<String> CURRENCY =
             TABLE.withDefault("billing.currency", CODE, "USD", "The currency of prices and budgets.");
     static final Setting<Integer> THROTTLE = TABLE.withDefault(
@@ -59,13 +67,14 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
                 values.find(STORAGE).orElse(BigDecimal.ZERO),
                 values.find(MESSAGES).orElse(BigDecimal.ZERO),
                 values.find(RECORDS).orElse(BigDecimal.ZERO),
-                values.find(DISK).orElse(BigDecimal.ZERO));
+                values.find(DISK).orElse(BigDecimal.ZERO),
+                values.get(REGION_SURVIVAL));
         boolean isPriced =
                 Stream.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES, RECORDS, DISK).anyMatch(values::has);
         return new BillingSettings(isPriced ? Optional.of(prices) : Optional.empty(), values.get(THROTTLE));
     }
 
-    private static BigDecimal parsePrice(String text) {
+    private static BigDecimal parseDecimal(String text) {
         if (!text.matches("[0-9]{1,12}(\\.[0-9]{1," + Prices.DECIMALS + "})?")) {
             throw new IllegalArgumentException(text);
         }

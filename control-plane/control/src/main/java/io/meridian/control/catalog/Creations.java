@@ -169,8 +169,8 @@ final class Creations {
             DatabaseRecord draft,
             Consumer<DatabaseRecord> beforeGroup,
             BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
-        DatabaseRecord.Builder record =
-                draft.toBuilder().setUuid(UUID.randomUUID().toString());
+        DatabaseRecord.Builder record = RegionSurvivalDays.initial(draft).toBuilder()
+                .setUuid(UUID.randomUUID().toString());
         beforeGroup.accept(record.build());
         String group = allocator().allocate(record.build()).toString();
         groups.requireLevel(group);

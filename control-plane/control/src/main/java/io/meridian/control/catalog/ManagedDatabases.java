@@ -178,13 +178,13 @@ public final class ManagedDatabases {
     private DatabaseRecord describe(Database database) {
         GroupId main = GroupId.parse(groups.layoutOf(database).main());
         Topology now = groups.topology();
-        return configured.recordOf(
+        return RegionSurvivalDays.initial(configured.recordOf(
                 database,
                 ConfiguredRecords.placementOf(main, now).toBuilder()
                         .setSurvivesRegion(now.findGroup(main)
                                 .filter(database.placement()::survivesRegionIn)
                                 .isPresent())
-                        .build());
+                        .build()));
     }
 
     private ControlException missing(String uuid) {
@@ -218,6 +218,7 @@ public final class ManagedDatabases {
         DatabaseRecord updated = store.computeAfterSync(batch -> {
             DatabaseRecord before = readActive(batch, id, uuid);
             DatabaseRecord after = FormerOwners.recorded(before, change.apply(before), groups.today());
+            after = RegionSurvivalDays.recorded(before, after, groups.today());
             alsoDo.accept(batch);
             if (after.equals(before)) {
                 return before;

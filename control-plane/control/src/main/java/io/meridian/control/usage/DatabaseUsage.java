@@ -15,6 +15,7 @@ import java.time.YearMonth;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /** A database's usage by day, and its current size, over all groups of its layout. Immutable. */
@@ -24,6 +25,7 @@ public final class DatabaseUsage {
     private final QueueUsage queue;
     private final TopicUsage.Report topics;
     private final List<GroupUsage> parts;
+    private final LongPredicate survivesRegionOn;
 
     /** Whether the figures can be trusted. */
     enum State {
@@ -35,12 +37,19 @@ public final class DatabaseUsage {
     }
 
     /** The traffic, the queue and the topics are those of the main group. */
-    DatabaseUsage(State state, UsageByDay traffic, QueueUsage queue, TopicUsage.Report topics, List<GroupUsage> parts) {
+    DatabaseUsage(
+            State state,
+            UsageByDay traffic,
+            QueueUsage queue,
+            TopicUsage.Report topics,
+            List<GroupUsage> parts,
+            LongPredicate survivesRegionOn) {
         this.state = state;
         this.traffic = traffic;
         this.queue = queue;
         this.topics = topics;
         this.parts = List.copyOf(parts);
+        this.survivesRegionOn = survivesRegionOn;
     }
 
     State state() {
@@ -68,7 +77,8 @@ public final class DatabaseUsage {
         for (GroupUsage part : parts) {
             byteSeconds = byteSeconds.add(BigInteger.valueOf(part.byteSeconds().valueOn(day, 0)));
         }
-        return new UsageTotals(traffic.on(day), byteSeconds, queue.on(day), TopicCounts.on(day, topics));
+        UsageTotals used = new UsageTotals(traffic.on(day), byteSeconds, queue.on(day), TopicCounts.on(day, topics));
+        return survivesRegionOn.test(day) ? used.withRegionSurvival(used) : used;
     }
 
     public UsageTotals in(YearMonth month) {
@@ -99,6 +109,6 @@ public final class DatabaseUsage {
         UsageByDay all = traffic.copy();
         nodes.forEach((node, answer) ->
                 all.report(Bytes.of(node), answer.getProcessId(), FeedWire.amounts(answer.getTotal()), today));
-        return new DatabaseUsage(state, all, queue, topics, parts);
+        return new DatabaseUsage(state, all, queue, topics, parts, survivesRegionOn);
     }
 }

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -179,9 +180,10 @@ public final class FinalUsages {
         return saved.build();
     }
 
-    private static UsageShare withTotals(UsageShare.Builder share, UsageTotals totals) {
+    static UsageShare withTotals(UsageShare.Builder share, UsageTotals totals) {
         DailyCounts queue = totals.queue();
         TopicCounts topics = totals.topics();
+        totals.regionSurvival().ifPresent(part -> share.setRegionSurvival(withTotals(UsageShare.newBuilder(), part)));
         return share.setTraffic(FeedWire.record(totals.traffic()))
                 .setQueue(QueueUsed.newBuilder()
                         .setPublished(queue.published())
@@ -215,7 +217,8 @@ public final class FinalUsages {
                 new TopicCounts(
                         topics.getProducedRecords(),
                         topics.getProducedBytes(),
-                        new BigInteger(1, topics.getDiskByteSeconds().toByteArray())));
+                        new BigInteger(1, topics.getDiskByteSeconds().toByteArray())),
+                share.hasRegionSurvival() ? Optional.of(totalsOf(share.getRegionSurvival())) : Optional.empty());
     }
 
     /** Removes one batch of expired records, and merges one batch if there are too many. */

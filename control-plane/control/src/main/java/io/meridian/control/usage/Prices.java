@@ -4,6 +4,7 @@ package io.meridian.control.usage;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.YearMonth;
+import java.util.function.Function;
 
 /**
  * A price list. Requests are read and write commands; bandwidth is the bytes in both directions; messages are
@@ -11,6 +12,7 @@ import java.time.YearMonth;
  * time that they are consumed.
  *
  * @param currency an ISO 4217 code; it is only a label
+ * @param regionSurvivalFactor multiplies all costs of a day on which the database asked to survive a region
  */
 public record Prices(
         String currency,
@@ -19,7 +21,8 @@ public record Prices(
         BigDecimal perGibMonth,
         BigDecimal per100kMessages,
         BigDecimal per100kRecords,
-        BigDecimal perGibMonthOnDisk) {
+        BigDecimal perGibMonthOnDisk,
+        BigDecimal regionSurvivalFactor) {
     /** Each cost is rounded once, to this many decimals; sums of costs are exact. */
     public static final int DECIMALS = 6;
 
@@ -60,18 +63,24 @@ public record Prices(
     /** The cost of usage in a month, whose length defines a GiB-month. */
     public Cost costOf(UsageTotals usage, YearMonth month) {
         BigDecimal gibMonth = GIB.multiply(BigDecimal.valueOf(Months.seconds(month)));
-        BigDecimal records = BigDecimal.valueOf(usage.topics().producedRecords())
-                .add(BigDecimal.valueOf(usage.traffic().consumedRecords()));
         return new Cost(
-                cost(BigDecimal.valueOf(usage.traffic().commands()), per100kRequests, REQUESTS_UNIT),
-                cost(BigDecimal.valueOf(usage.traffic().bandwidthBytes()), perGibBandwidth, GIB),
-                cost(new BigDecimal(usage.byteSeconds()), perGibMonth, gibMonth),
-                cost(BigDecimal.valueOf(usage.queue().published()), per100kMessages, REQUESTS_UNIT),
-                cost(records, per100kRecords, REQUESTS_UNIT),
-                cost(new BigDecimal(usage.topics().diskByteSeconds()), perGibMonthOnDisk, gibMonth));
+                cost(usage, used -> BigDecimal.valueOf(used.traffic().commands()), per100kRequests, REQUESTS_UNIT),
+                cost(usage, used -> BigDecimal.valueOf(used.traffic().bandwidthBytes()), perGibBandwidth, GIB),
+                cost(usage, used -> new BigDecimal(used.byteSeconds()), perGibMonth, gibMonth),
+                cost(usage, used -> BigDecimal.valueOf(used.queue().published()), per100kMessages, REQUESTS_UNIT),
+                cost(usage, Prices::records, per100kRecords, REQUESTS_UNIT),
+                cost(usage, used -> new BigDecimal(used.topics().diskByteSeconds()), perGibMonthOnDisk, gibMonth));
     }
 
-    private static BigDecimal cost(BigDecimal quantity, BigDecimal price, BigDecimal unit) {
+    private static BigDecimal records(UsageTotals usage) {
+        return BigDecimal.valueOf(usage.topics().producedRecords())
+                .add(BigDecimal.valueOf(usage.traffic().consumedRecords()));
+    }
+
+    private BigDecimal cost(
+            UsageTotals usage, Function<UsageTotals, BigDecimal> measure, BigDecimal price, BigDecimal unit) {
+        BigDecimal surviving = usage.regionSurvival().map(measure).orElse(BigDecimal.ZERO);
+        BigDecimal quantity = measure.apply(usage).subtract(surviving).add(surviving.multiply(regionSurvivalFactor));
         return quantity.multiply(price).divide(unit, DECIMALS, RoundingMode.HALF_EVEN);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
+import io.meridian.control.catalog.RegionSurvivalDays;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.common.GroupCalls;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -181,8 +183,24 @@ public final class UsageReader {
             }
         });
         Map<Integer, DatabaseUsage> all = new HashMap<>();
-        layouts.forEach((id, layout) -> all.put(id, combine(layout, parts.getOrDefault(id, Map.of()))));
+        for (Database database : databases) {
+            int id = database.id();
+            Layout layout = Objects.requireNonNull(layouts.get(id));
+            all.put(id, combine(layout, parts.getOrDefault(id, Map.of()), regionSurvivalDays(database, layout)));
+        }
         return all;
+    }
+
+    /** A configured database has no history, so its present setting counts for all days. */
+    private LongPredicate regionSurvivalDays(Database database, Layout layout) {
+        if (database.record().isPresent()) {
+            return day -> RegionSurvivalDays.includes(database.record().get(), day);
+        }
+        boolean isAsked = groups.topology()
+                .findGroup(GroupId.parse(layout.main()))
+                .filter(database.placement()::survivesRegionIn)
+                .isPresent();
+        return _ -> isAsked;
     }
 
     private List<GroupUsage> query(String group, List<Integer> ids, long firstDay, long lastDay) {
@@ -202,7 +220,7 @@ public final class UsageReader {
      * Adds up the groups' answers. They were read at different times, so the sum is right only if each group serves
      * what the layout says, and knows of no later layout: then no history has passed from one to another in between.
      */
-    static DatabaseUsage combine(Layout layout, Map<String, GroupUsage> parts) {
+    static DatabaseUsage combine(Layout layout, Map<String, GroupUsage> parts, LongPredicate survivesRegionOn) {
         boolean isDisputed = false;
         boolean isClosed = false;
         for (String group : layout.groups()) {
@@ -226,6 +244,7 @@ public final class UsageReader {
                 main == null ? UsageByDay.NONE : main.traffic(),
                 main == null ? QueueUsage.NONE : main.queue(),
                 main == null ? TopicUsage.Report.NONE : main.topics(),
-                List.copyOf(parts.values()));
+                List.copyOf(parts.values()),
+                survivesRegionOn);
     }
 }

@@ -8,6 +8,7 @@ import io.meridian.control.common.ControlException;
 import io.meridian.engine.database.DayTable;
 import io.meridian.engine.database.UsageByDay.Amounts;
 import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.proto.UsageShare;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.YearMonth;
@@ -24,7 +25,30 @@ class PricesTest {
             new BigDecimal("0.25"),
             BigDecimal.ZERO,
             new BigDecimal("0.5"),
-            new BigDecimal("0.1"));
+            new BigDecimal("0.1"),
+            new BigDecimal("1.5"));
+    private static final UsageTotals DAY = new UsageTotals(
+            new Amounts(100_000, 0, 0, GIB, 0, 0, 300_000),
+            BigInteger.valueOf(28 * GIB * 86_400),
+            DailyCounts.ZERO,
+            new TopicCounts(100_000, GIB, BigInteger.valueOf(28 * GIB * 86_400)));
+
+    @Test
+    void theFactorAppliesOnlyToTheDaysOfRegionSurvival() {
+        UsageTotals surviving = DAY.withRegionSurvival(DAY);
+
+        assertThat(Stream.of(DAY, surviving, surviving.plus(DAY).plus(surviving))
+                        .map(usage -> PRICES.costOf(usage, FEBRUARY).total().toPlainString()))
+                .containsExactly("2.580000", "3.870000", "10.320000");
+    }
+
+    @Test
+    void aDeletedDatabaseKeepsItsUsageWithRegionSurvival() {
+        assertThat(Stream.of(DAY, DAY.plus(DAY.withRegionSurvival(DAY))))
+                .allSatisfy(usage -> assertThat(
+                                FinalUsages.totalsOf(FinalUsages.withTotals(UsageShare.newBuilder(), usage)))
+                        .isEqualTo(usage));
+    }
 
     @Test
     void costsAreExactDecimals() {
@@ -50,6 +74,7 @@ class PricesTest {
                 BigDecimal.ONE,
                 BigDecimal.ONE,
                 new BigDecimal("1.5"),
+                BigDecimal.ONE,
                 BigDecimal.ONE,
                 BigDecimal.ONE);
         UsageTotals usage = new UsageTotals(

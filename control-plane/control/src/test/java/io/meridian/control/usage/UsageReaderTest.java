@@ -39,14 +39,29 @@ class UsageReaderTest {
         return part(true, Optional.of(new KeyOwnership(group, layout, layout, Stage.SETTLED, 1, 0)));
     }
 
+    private static DatabaseUsage combine(Layout layout, Map<String, GroupUsage> parts) {
+        return UsageReader.combine(layout, parts, _ -> false);
+    }
+
     private static State stateOf(Layout layout, GroupUsage us, GroupUsage eu) {
-        return UsageReader.combine(layout, Map.of("us/0", us, "eu/0", eu)).state();
+        return combine(layout, Map.of("us/0", us, "eu/0", eu)).state();
+    }
+
+    @Test
+    void aDayOfRegionSurvivalIsMarkedUnlessItHasNoUsage() {
+        Map<String, GroupUsage> parts = Map.of("us/0", serving("us/0", FIRST));
+        UsageTotals plain = UsageReader.combine(FIRST, parts, day -> day > 5).on(5);
+
+        DatabaseUsage usage = UsageReader.combine(FIRST, parts, day -> day >= 5).withUnreported(Map.of(), 6);
+
+        assertThat(plain.regionSurvival()).isEmpty();
+        assertThat(usage.on(5).regionSurvival()).contains(plain);
+        assertThat(usage.on(6)).isEqualTo(UsageTotals.NOTHING);
     }
 
     @Test
     void theGroupsOfASplitDatabaseAreAddedUp() {
-        DatabaseUsage usage =
-                UsageReader.combine(SPLIT, Map.of("us/0", serving("us/0", SPLIT), "eu/0", serving("eu/0", SPLIT)));
+        DatabaseUsage usage = combine(SPLIT, Map.of("us/0", serving("us/0", SPLIT), "eu/0", serving("eu/0", SPLIT)));
 
         assertThat(usage.state()).isEqualTo(State.COMPLETE);
         assertThat(usage.on(5).byteSeconds()).isEqualTo(200);
@@ -61,11 +76,9 @@ class UsageReaderTest {
                 .isEqualTo(State.DISPUTED);
         assertThat(stateOf(SPLIT, serving("us/0", SPLIT), part(true, Optional.empty())))
                 .isEqualTo(State.DISPUTED);
-        assertThat(UsageReader.combine(FIRST, Map.of("us/0", serving("us/0", SPLIT)))
-                        .state())
+        assertThat(combine(FIRST, Map.of("us/0", serving("us/0", SPLIT))).state())
                 .isEqualTo(State.DISPUTED);
-        assertThat(UsageReader.combine(SPLIT, Map.of("us/0", serving("us/0", SPLIT)))
-                        .state())
+        assertThat(combine(SPLIT, Map.of("us/0", serving("us/0", SPLIT))).state())
                 .isEqualTo(State.DISPUTED);
     }
 

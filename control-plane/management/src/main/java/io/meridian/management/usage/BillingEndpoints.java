@@ -125,7 +125,10 @@ public final class BillingEndpoints {
             String perGibMonth,
             @JsonProperty("per_100k_messages") String per100kMessages,
             @JsonProperty("per_100k_records") String per100kRecords,
-            String perGibMonthOnDisk) {
+            String perGibMonthOnDisk,
+
+            @Doc("Multiplies all costs of a day on which the database asked to survive a region.")
+            String regionSurvivalFactor) {
         static @Nullable PriceList of(Optional<Prices> known) {
             return known.map(list -> new PriceList(
                             list.currency(),
@@ -134,7 +137,8 @@ public final class BillingEndpoints {
                             list.perGibMonth().toPlainString(),
                             list.per100kMessages().toPlainString(),
                             list.per100kRecords().toPlainString(),
-                            list.perGibMonthOnDisk().toPlainString()))
+                            list.perGibMonthOnDisk().toPlainString(),
+                            list.regionSurvivalFactor().toPlainString()))
                     .orElse(null);
         }
     }

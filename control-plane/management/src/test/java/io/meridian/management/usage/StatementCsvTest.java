@@ -69,7 +69,8 @@ class StatementCsvTest {
                 BigDecimal.ONE,
                 BigDecimal.TEN,
                 BigDecimal.TEN,
-                BigDecimal.ONE);
+                BigDecimal.ONE,
+                BigDecimal.TWO);
 
         String[] priced = StatementCsv.of(new Statement(YearMonth.of(2027, 1), true, Optional.of(prices), lines))
                 .split("\r\n", -1);
