@@ -70,7 +70,9 @@ test("the server searches and pages the list, which wakes no database @long", as
   await page.getByRole("searchbox").fill(`${prefix}&none`);
   await expect(page.getByText("No database matches")).toBeVisible();
 
-  expect(requests.filter((url) => url.includes("/v2/") && !/\/account$|\/databases\?.*limit=25/.test(url))).toEqual([]);
+  expect(
+    requests.filter((url) => url.includes("/v2/") && !/\/account$|\/survival\?|\/databases\?.*limit=25/.test(url)),
+  ).toEqual([]);
   expect((await api("GET", path)).asleep).toBe(true);
 });
 

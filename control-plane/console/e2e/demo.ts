@@ -9,8 +9,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 const LAUNCHER = fileURLToPath(new URL("../../../server/target/meridian/bin/meridian", import.meta.url));
-const FOLDER = fileURLToPath(new URL("../target/demo", import.meta.url));
-const OPTIONS = ["--regions=us-east,eu-west", "--wan=none", "--resp-port=0", "--rest-port=0"];
+const OPTIONS = ["--resp-port=0", "--rest-port=0"];
 /**
  * The long tests need the heap, and the C2 compiler: without it, deriving the SCRAM keys of 10,000 databases takes five
  * times as long. In the short suite, C2 would only take processor time from the browser.
@@ -81,23 +80,27 @@ export const killNode = (name: string) => send(`kill ${name}`, /^Killed /);
 export const startNode = (name: string) => send(`start ${name}`, /^Started |already running/);
 
 /** Playwright's global set-up: starts the built distribution's demo unless CONSOLE_URL is set. Returns the teardown. */
-export default async function startDemo() {
-  if (process.env.CONSOLE_URL) {
-    return undefined;
-  }
+export default async function setUp() {
+  return process.env.CONSOLE_URL ? undefined : startDemo("demo", ["--regions=us-east,eu-west", "--wan=none"]);
+}
+
+/** Starts a demo in `target/NAME`. This process's tests use it until the returned function stops it. */
+export async function startDemo(name: string, options: string[]) {
+  const folder = fileURLToPath(new URL(`../target/${name}`, import.meta.url));
+  const { CONSOLE_URL = "", DEMO_INPUT = "", DEMO_OUTPUT = "" } = process.env;
   if (!existsSync(LAUNCHER)) {
     throw new Error("there is no distribution to test: run build/dev build, or set CONSOLE_URL");
   }
-  const data = join(FOLDER, "data");
-  rmSync(FOLDER, { recursive: true, force: true });
+  const data = join(folder, "data");
+  rmSync(folder, { recursive: true, force: true });
   mkdirSync(data, { recursive: true });
-  process.env.DEMO_INPUT = join(FOLDER, "input");
-  process.env.DEMO_OUTPUT = join(FOLDER, "output.log");
+  process.env.DEMO_INPUT = join(folder, "input");
+  process.env.DEMO_OUTPUT = join(folder, "output.log");
   execFileSync("mkfifo", [process.env.DEMO_INPUT]);
   // Also open for writing, so that the demo sees no end of input between two lines.
   const input = openSync(process.env.DEMO_INPUT, "r+");
   const log = openSync(process.env.DEMO_OUTPUT, "a");
-  const demo = spawn(LAUNCHER, ["demo", ...OPTIONS, `--data=${data}`], {
+  const demo = spawn(LAUNCHER, ["demo", ...OPTIONS, ...options, `--data=${data}`], {
     stdio: [input, log, log],
     env: {
       ...process.env,
@@ -109,6 +112,7 @@ export default async function startDemo() {
   process.once("exit", () => demo.kill("SIGKILL"));
 
   async function stop() {
+    Object.assign(process.env, { CONSOLE_URL, DEMO_INPUT, DEMO_OUTPUT });
     demo.kill();
     const timer = setTimeout(() => demo.kill("SIGKILL"), STOP_MILLIS);
     await exited;

@@ -2,6 +2,7 @@
 import { queryOptions } from "@tanstack/react-query";
 import { createContext, use } from "react";
 import { api } from "./http";
+import type { Survive } from "./survival";
 
 /** A database in the management API, without its secrets. */
 export interface Database {
@@ -35,6 +36,7 @@ export interface Database {
   eviction_policy: string;
   consistency: { resp: string; rest: string };
   dedicated: boolean;
+  survive: Survive;
   budget: number;
   has_prices: boolean;
   daily_backup_enabled: boolean;

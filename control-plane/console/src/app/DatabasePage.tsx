@@ -19,11 +19,13 @@ import { Link, Redirect, useLocation } from "wouter";
 import { useCaller, type Caller } from "../api/caller";
 import { DatabaseContext, databaseQuery, type Database } from "../api/database";
 import { ApiError } from "../api/http";
+import { isAtRisk, survivalQuery } from "../api/survival";
 import { formatBytes } from "../lib/format";
 import { paths, type DatabaseTab } from "../lib/paths";
 import { useTitle } from "../lib/useTitle";
 import { Badge, NavTabs } from "../ui/layout";
 import { EmptyState, Notice, QueryView } from "../ui/states";
+import { SurvivalBadge } from "../ui/SurvivalBadge";
 import { ViewBoundary } from "./ViewBoundary";
 
 interface View {
@@ -91,6 +93,8 @@ const VIEWS: readonly View[] = [
 function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNode {
   const caller = useCaller();
   const id = database.database_id;
+  const query = useQuery(survivalQuery(id));
+  const survival = query.isSuccess ? query.data : undefined;
   const views = VIEWS.filter(({ requires }) => requires === undefined || caller[requires]);
   const view = views.find((each) => each.tab === tab);
   useTitle(`${view?.label ?? "Database"} · ${database.database_name}`);
@@ -123,11 +127,18 @@ function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNod
                 {region}
               </Badge>
             ))}
+            <SurvivalBadge survival={survival} />
             {database.modifying_state && <Badge tone="warning">{database.modifying_state}</Badge>}
           </div>
         </div>
         <NavTabs label="Database" tabs={tabs} />
       </div>
+      {survival?.survive === "region" && isAtRisk(survival) && (
+        <Notice tone="warning">
+          This database is meant to survive the loss of a region, but would not right now. Some of its replicas are
+          unreachable, behind, or not in place yet. If this lasts, tell the operator.
+        </Notice>
+      )}
       {database.memory_share_bytes !== undefined && (
         <Notice tone="warning">
           A node of this database is nearly full, and leaves it {formatBytes(database.memory_share_bytes)}, whatever its

@@ -4,6 +4,7 @@ import { useState, type ReactNode } from "react";
 import { Link } from "wouter";
 import { FilterField } from "../ui/FilterField";
 import { Card } from "../ui/layout";
+import { SurvivalBadge } from "../ui/SurvivalBadge";
 import { groupRoute } from "./routes";
 import { GROUP_LOOKS, StateBadge } from "./states";
 import type { Group } from "./status";
@@ -57,6 +58,7 @@ export function GroupList({ groups, selected }: { groups: Group[]; selected: Gro
                   {group.dedicated && " · dedicated"}
                 </span>
               </span>
+              <SurvivalBadge survival={group} />
             </span>
             <StateBadge look={GROUP_LOOKS[group.state]} />
           </Link>

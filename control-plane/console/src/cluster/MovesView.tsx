@@ -4,6 +4,7 @@ import { ArrowRightLeft } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { api } from "../api/http";
+import type { Survive } from "../api/survival";
 import { formatCount } from "../lib/format";
 import { paths } from "../lib/paths";
 import { Badge, Card, Table } from "../ui/layout";
@@ -31,6 +32,7 @@ interface Placement {
   home: string;
   read_regions: string[];
   dedicated: boolean;
+  survive: Survive;
 }
 
 interface PendingPlacement {
@@ -94,6 +96,7 @@ function Regions({ placement }: { placement: Placement }): ReactNode {
       {placement.read_regions.map((region) => (
         <Badge key={region}>{region}</Badge>
       ))}
+      <Badge tone="info">Survives a {placement.survive}</Badge>
       {placement.dedicated && <Badge tone="info">Dedicated</Badge>}
     </div>
   );

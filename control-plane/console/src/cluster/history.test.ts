@@ -30,6 +30,8 @@ function statusOf(leader: string | undefined, silent: string[] = [], version = "
         state: "healthy",
         metadata: true,
         dedicated: false,
+        survive: "node",
+        survives: "node",
         leader,
         healthy_voters: 2,
         replicas,

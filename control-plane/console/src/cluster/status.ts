@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Survival } from "../api/survival";
+
 /** The result of `GET /v2/cluster/status`. */
 export interface ClusterStatus {
   cluster: string;
@@ -24,7 +26,7 @@ export interface ClusterNode {
   problem?: string;
 }
 
-export interface Group {
+export interface Group extends Survival {
   id: string;
   home: string;
   state: "healthy" | "degraded" | "no-leader" | "starting";

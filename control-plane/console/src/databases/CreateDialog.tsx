@@ -6,13 +6,14 @@ import { useCaller } from "../api/caller";
 import type { Database } from "../api/database";
 import { api, ApiError } from "../api/http";
 import { keepIssued, type Secrets } from "../api/secrets";
+import type { Survive } from "../api/survival";
 import { paths } from "../lib/paths";
 import { randomHex } from "../lib/randomHex";
 import { FormDialog } from "../ui/dialogs";
 import { Checkbox, Select, TextField } from "../ui/fields";
-import { messageOf, QueryView } from "../ui/states";
+import { messageOf, Notice, QueryView } from "../ui/states";
 import { toast } from "../ui/toast";
-import { nameError, planLabel, plansQuery, regionsQuery, type Placement } from "./options";
+import { nameError, planLabel, plansQuery, regionsQuery, survivalRefusal, type Placement } from "./options";
 import { PlanLimits } from "./PlanLimits";
 import { RegionPicker } from "./RegionPicker";
 
@@ -49,6 +50,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
   const [name, setName] = useState("");
   const [owner, setOwner] = useState("");
   const [chosenPlacement, setPlacement] = useState<Placement>();
+  const [survive, setSurvive] = useState<Survive>("node");
   const [planName, setPlanName] = useState<string>();
   const [eviction, setEviction] = useState(false);
   const [dedicated, setDedicated] = useState(false);
@@ -56,12 +58,15 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
   const nearest = regions.data?.find(({ local }) => local) ?? regions.data?.[0];
   const placement = chosenPlacement ?? (nearest && { home: nearest.name, readRegions: [] });
   const plan = plans.data?.find((each) => (planName ? each.name === planName : each.is_default)) ?? plans.data?.[0];
+  const refusal = survivalRefusal(regions.data ?? [], plan, caller.operator);
+  const isRefused = survive === "region" && refusal !== undefined;
 
   async function submit(): Promise<void> {
     const database = await create({
       database_name: name.trim(),
       primary_region: placement?.home,
       read_regions: placement?.readRegions,
+      survive,
       plan: plan?.name,
       eviction,
       dedicated,
@@ -78,7 +83,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
       title="Create a database"
       submitLabel="Create"
       isWide
-      isSubmitDisabled={placement === undefined || plans.data === undefined}
+      isSubmitDisabled={placement === undefined || plans.data === undefined || isRefused}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -95,7 +100,20 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
         )}
       </div>
       <QueryView query={regions} what="the regions">
-        {(all) => placement && <RegionPicker regions={all} value={placement} onChange={setPlacement} />}
+        {(all) =>
+          placement && (
+            <RegionPicker
+              regions={all}
+              value={placement}
+              survive={survive}
+              refusal={refusal}
+              onChange={(placement, survive) => {
+                setPlacement(placement);
+                setSurvive(survive);
+              }}
+            />
+          )
+        }
       </QueryView>
       <QueryView query={plans} what="the plans">
         {(all) =>
@@ -107,6 +125,9 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
                 value={plan.name}
                 onChange={setPlanName}
               />
+              {isRefused && (
+                <Notice tone="warning">Choose a plan that includes surviving a region, or survive a node.</Notice>
+              )}
               <PlanLimits limits={plan.limits} />
             </div>
           )

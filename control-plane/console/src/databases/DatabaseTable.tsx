@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { useQuery } from "@tanstack/react-query";
 import { Database as DatabaseIcon, MapPin, Moon, RefreshCw, Zap } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Database } from "../api/database";
+import { survivalsQuery, type Survival } from "../api/survival";
 import { formatBytes, formatDateTime } from "../lib/format";
 import { paths } from "../lib/paths";
 import { Button } from "../ui/Button";
 import { Badge, Table } from "../ui/layout";
+import { SurvivalBadge } from "../ui/SurvivalBadge";
 
 const READ_REGIONS_SHOWN = 3;
 const date = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
@@ -35,7 +38,8 @@ function Regions({ database }: { database: Database }): ReactNode {
   );
 }
 
-function State({ database: { asleep, modifying_state: pending } }: { database: Database }): ReactNode {
+function State({ database, survival }: { database: Database; survival?: Survival }): ReactNode {
+  const { asleep, modifying_state: pending } = database;
   return (
     <div className="row databases-badges">
       {asleep === undefined ? (
@@ -49,6 +53,7 @@ function State({ database: { asleep, modifying_state: pending } }: { database: D
           </Badge>
         </span>
       )}
+      <SurvivalBadge survival={survival} />
       {pending && (
         <Badge tone="warning" icon={RefreshCw}>
           {pending}
@@ -65,6 +70,8 @@ interface DatabaseTableProps {
 }
 
 export function DatabaseTable({ databases, onOwner }: DatabaseTableProps): ReactNode {
+  const query = useQuery(survivalsQuery(databases.map((database) => database.database_id)));
+  const survivals = query.isSuccess ? query.data : undefined;
   return (
     <Table label="Databases">
       <thead>
@@ -95,7 +102,7 @@ export function DatabaseTable({ databases, onOwner }: DatabaseTableProps): React
               </div>
             </th>
             <td>
-              <State database={database} />
+              <State database={database} survival={survivals?.get(database.database_id)} />
             </td>
             <td className="wide-only">
               <Regions database={database} />

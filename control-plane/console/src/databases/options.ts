@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { queryOptions } from "@tanstack/react-query";
 import { api } from "../api/http";
+import type { Survive } from "../api/survival";
 import { formatBytes } from "../lib/format";
 
 export interface Region {
@@ -8,6 +9,8 @@ export interface Region {
   aliases: string[];
   /** Whether the node that serves the console is in it. */
   local: boolean;
+  /** To each region for which it has been measured. */
+  round_trip_millis: Record<string, number | undefined>;
 }
 
 export type Limits = Record<string, number | undefined>;
@@ -15,6 +18,7 @@ export type Limits = Record<string, number | undefined>;
 export interface Plan {
   name: string;
   limits: Limits;
+  survive_max: Survive;
   is_default: boolean;
 }
 
@@ -23,6 +27,9 @@ export interface Placement {
   /** Sorted, and without the home. */
   readRegions: string[];
 }
+
+/** A database that survives a region has voters at home and in this many read regions. */
+export const VOTING_READ_REGIONS = 2;
 
 export const regionsQuery = queryOptions({
   queryKey: ["regions"],
@@ -47,6 +54,42 @@ export function placementOf(home: string, readRegions: readonly string[], region
 /** If the new home was a read region, the former home takes its place, so that no region loses its replicas. */
 export function withHome({ home, readRegions }: Placement, newHome: string): Placement {
   return { home: newHome, readRegions: readRegions.map((name) => (name === newHome ? home : name)).sort() };
+}
+
+/** The other regions by their round trip from the home, with the unmeasured ones last. */
+function nearestTo(home: string, regions: readonly Region[]): { name: string; millis?: number }[] {
+  const roundTrips = regions.find(({ name }) => name === home)?.round_trip_millis;
+  return regions
+    .filter(({ name }) => name !== home)
+    .map(({ name }) => ({ name, millis: roundTrips?.[name] }))
+    .sort((a, b) => (a.millis ?? Number.MAX_VALUE) - (b.millis ?? Number.MAX_VALUE));
+}
+
+/** Adds the nearest read regions until there are enough to survive a region. */
+export function withVotingRegions({ home, readRegions }: Placement, regions: readonly Region[]): Placement {
+  const preferred = new Set([...readRegions, ...nearestTo(home, regions).map(({ name }) => name)]);
+  return { home, readRegions: [...preferred].slice(0, Math.max(readRegions.length, VOTING_READ_REGIONS)).sort() };
+}
+
+/** What surviving a region would add to each write. */
+export function writeLatency(placement: Placement, regions: readonly Region[]): string {
+  const { home, readRegions } = withVotingRegions(placement, regions);
+  const nearest = nearestTo(home, regions).find(({ name }) => readRegions.includes(name));
+  return nearest?.millis === undefined
+    ? "Writes wait for another region"
+    : `Writes wait about ${Math.max(1, Math.round(nearest.millis))} ms for ${nearest.name}`;
+}
+
+/** Why a database cannot ask to survive a region, if it cannot. No plan restricts an operator. */
+export function survivalRefusal(
+  regions: readonly Region[],
+  plan: Plan | undefined,
+  isOperator: boolean,
+): string | undefined {
+  if (regions.length <= VOTING_READ_REGIONS) {
+    return `Needs 3 regions; the cluster has ${regions.length}`;
+  }
+  return plan?.survive_max === "node" && !isOperator ? `Not included in the plan ${plan.name}` : undefined;
 }
 
 /** Why a database cannot have this name, if it cannot. */

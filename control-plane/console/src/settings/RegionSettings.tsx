@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { useCaller } from "../api/caller";
 import { databaseQuery, useDatabase } from "../api/database";
-import { placementOf, regionsQuery, type Region } from "../databases/options";
+import { survivalPrice, usageQuery } from "../api/usage";
+import { placementOf, plansQuery, regionsQuery, survivalRefusal, type Region } from "../databases/options";
 import { RegionPicker } from "../databases/RegionPicker";
 import { Checkbox } from "../ui/fields";
 import { Notice, QueryView } from "../ui/states";
@@ -21,22 +23,31 @@ const PENDING: Record<string, string | undefined> = {
 
 const split = (names: string): string[] => (names === "" ? [] : names.split("\n"));
 
+function SurvivalPrice(): ReactNode {
+  const { database_id: id, has_prices } = useDatabase();
+  return survivalPrice(useQuery({ ...usageQuery(id), enabled: has_prices }).data?.prices);
+}
+
 function PlacementCard({ regions }: { regions: readonly Region[] }): ReactNode {
   const database = useDatabase();
+  const caller = useCaller();
+  const plan = useQuery(plansQuery).data?.find(({ name }) => name === database.plan);
   const form = useSettingsForm(
-    ({ home_region: home, read_regions, dedicated }) => ({
+    ({ home_region: home, read_regions, survive, dedicated }) => ({
       home,
       reads: placementOf(home, read_regions, regions).readRegions.join("\n"),
+      survive,
       dedicated,
     }),
     (changed, all) => ({
       primary_region: changed.home,
       // With a new home alone, the server would choose the read regions.
       read_regions: (changed.home ?? changed.reads) === undefined ? undefined : split(all.reads),
+      survive: changed.survive,
       dedicated: changed.dedicated,
     }),
   );
-  const { home, reads, dedicated } = form.values;
+  const { home, reads, survive, dedicated } = form.values;
   return (
     <SettingsCard
       title="Regions"
@@ -45,13 +56,18 @@ function PlacementCard({ regions }: { regions: readonly Region[] }): ReactNode {
       facts={[
         ["Home region", database.home_region],
         ["Read regions", database.read_regions.join(", ") || "None"],
+        ["Survives", `A ${database.survive}`],
         ["Raft group", database.dedicated ? "Dedicated" : "Shared"],
       ]}
     >
       <RegionPicker
         regions={regions}
         value={{ home, readRegions: split(reads) }}
-        onChange={(placement) => form.set({ home: placement.home, reads: placement.readRegions.join("\n") })}
+        survive={survive}
+        refusal={database.survive === "region" ? undefined : survivalRefusal(regions, plan, caller.operator)}
+        onChange={(placement, survive) =>
+          form.set({ survive, home: placement.home, reads: placement.readRegions.join("\n") })
+        }
       />
       <Checkbox
         label="Dedicated"
@@ -62,7 +78,8 @@ function PlacementCard({ regions }: { regions: readonly Region[] }): ReactNode {
       {form.isDirty && (
         <Notice>
           The database moves in the background and loses no write. Clients may notice a pause of about a second.
-          {home !== database.home_region && " Its endpoints may change; the old ones keep working."}
+          {home !== database.home_region && " Its endpoints may change; the old ones keep working."}{" "}
+          {survive !== database.survive && <SurvivalPrice />}
         </Notice>
       )}
     </SettingsCard>

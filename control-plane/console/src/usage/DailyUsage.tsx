@@ -3,40 +3,12 @@ import { useQuery } from "@tanstack/react-query";
 import { CalendarDays } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { useDatabase } from "../api/database";
-import { api } from "../api/http";
+import { survivalPrice, usageQuery, type Line, type MonthUsage } from "../api/usage";
 import { formatBytes, formatCount } from "../lib/format";
 import { Select, type Option } from "../ui/fields";
 import { Card, Table } from "../ui/layout";
 import { EmptyState, QueryView } from "../ui/states";
 import { formatMoney } from "./statistics";
-
-interface Line {
-  usage: {
-    read_requests: number;
-    write_requests: number;
-    messages: number;
-    bandwidth_bytes: number;
-    byte_hours: number;
-    produced_records: number;
-    consumed_records: number;
-    disk_byte_hours: number;
-  };
-  cost?: { total: string };
-}
-
-/** The result of `GET /v2/redis/usage/{id}`. */
-interface MonthUsage extends Line {
-  prices?: {
-    currency: string;
-    per_100k_requests: string;
-    per_100k_messages: string;
-    per_gib_bandwidth: string;
-    per_gib_month: string;
-    per_100k_records: string;
-    per_gib_month_on_disk: string;
-  };
-  days: (Line & { day: string })[];
-}
 
 const REFRESH_MILLIS = 30_000;
 
@@ -125,9 +97,7 @@ export function DailyUsage(): ReactNode {
   const id = useDatabase().database_id;
   const [month, setMonth] = useState("");
   const query = useQuery({
-    queryKey: ["database", id, "usage", month],
-    queryFn: ({ signal }) =>
-      api<MonthUsage>(`/redis/usage/${encodeURIComponent(id)}`, { query: { month: month || undefined }, signal }),
+    ...usageQuery(id, month),
     refetchInterval: month === "" && REFRESH_MILLIS,
   });
   const prices = query.data?.prices;
@@ -141,7 +111,7 @@ export function DailyUsage(): ReactNode {
           `bandwidth, ${prices.per_gib_month} ${prices.currency} per GiB stored for a month. ` +
           `Topics: ${prices.per_100k_records} ${prices.currency} per 100,000 records, ` +
           `${prices.per_gib_month_on_disk} ${prices.currency} per GiB on disk for a month. ` +
-          "Storage is counted in byte-hours."
+          `Storage is counted in byte-hours. ${survivalPrice(prices)}`
       }
       actions={<Select label="Month" isLabelHidden options={months()} value={month} onChange={setMonth} />}
       isFlush
