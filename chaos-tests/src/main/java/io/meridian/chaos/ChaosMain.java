@@ -122,6 +122,12 @@ public final class ChaosMain implements Callable<Integer> {
     private boolean losesRegions;
 
     @Option(
+            names = "--survive-region",
+            description =
+                    "Kill and cut off regions under databases that survive one, with all clients. Uses processes.")
+    private boolean survivesRegions;
+
+    @Option(
             names = "--combined",
             description =
                     "Combine moves, membership changes, slow links, lost regions and lost disks. " + "Uses processes.")
@@ -197,6 +203,9 @@ public final class ChaosMain implements Callable<Integer> {
         }
         if (hasTenants) {
             return printReport(tenants());
+        }
+        if (survivesRegions) {
+            return printReport(survival());
         }
         if (hasQueue) {
             return printReport(queue());
@@ -296,6 +305,24 @@ public final class ChaosMain implements Callable<Integer> {
         try (ProcessCluster cluster = processes(QueueScenario.LAYOUT, Map.of(), folder)) {
             QueueScenario scenario = new QueueScenario(cluster, seed, System.out::println);
             return scenario.run(chosen(scenario.faults()), Duration.ofMillis((long) (minutes * 60_000)), folder);
+        }
+    }
+
+    private Report survival() throws IOException, InterruptedException {
+        if (!hasOnly("--survive-region", "--voters", "--learners", "--minutes", "--seed", "--out", "--launcher")) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--survive-region takes only --voters, --learners, --minutes, --seed, --out and --launcher");
+        }
+        if (voters < 1 || learners() < 1) {
+            throw new ParameterException(spec.commandLine(), "--survive-region needs a node in each region");
+        }
+        System.out.println("seed " + seed);
+        Path folder = folder(Long.toString(seed));
+        try (ProcessCluster cluster =
+                processes(ClusterLayout.of(voters, learners()).withThirdRegion(), Map.of(), folder)) {
+            return new SurvivalScenario(cluster, seed, folder, System.out::println)
+                    .run(Duration.ofMillis((long) (minutes * 60_000)));
         }
     }
 

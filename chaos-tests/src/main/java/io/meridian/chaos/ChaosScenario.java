@@ -12,7 +12,6 @@ import io.meridian.chaos.fault.Injection;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.fault.Roles;
 import io.meridian.chaos.history.Call;
-import io.meridian.chaos.history.HistoryFile;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Recorder;
 import io.meridian.chaos.topics.KafkaClients;
@@ -68,7 +67,7 @@ public final class ChaosScenario {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
     /** Enough for an hour at the usual rate; takes about a gigabyte. */
-    private static final int OPERATIONS_MAX = 3_000_000;
+    static final int OPERATIONS_MAX = 3_000_000;
 
     private static final int OPERATIONS_AFTER_HEALING = 200;
 
@@ -233,27 +232,15 @@ public final class ChaosScenario {
         edges.ifPresent(all -> verdicts.putAll(all.checkAtRest(recorder.operations())));
         changes.ifPresent(operator -> verdicts.putAll(operator.checkAtRest()));
         verdicts.put("digests", nodes.checkDigests());
-        try {
-            workload.finalReads();
-        } catch (IllegalStateException e) {
-            verdicts.put("final reads", new Verdict.Broken(String.valueOf(e.getMessage())));
-        }
-        List<Operation> history = recorder.operations();
-        Path file = settings.out().resolve("history.jsonl");
-        HistoryFile.write(file, history);
-        log(workload.movesToLaggingNode() + " sessions moved to a node that was behind their token");
-        log("checking " + history.size() + " operations, saved in " + file);
+        verdicts.putAll(Checks.ofFinished(workload, recorder, settings.out(), log));
         verdicts.put(
                 "coverage",
                 Coverage.check(
-                        settings.faultDuration(), settings.faults(), history, workload.restOperations(), injected));
-        List<String> problems = workload.problems();
-        verdicts.put(
-                "harness",
-                problems.isEmpty()
-                        ? new Verdict.Holds("no client failed")
-                        : new Verdict.Broken(String.join("\n", problems)));
-        verdicts.putAll(Checks.of(history));
+                        settings.faultDuration(),
+                        settings.faults(),
+                        recorder.operations(),
+                        workload.restOperations(),
+                        injected));
     }
 
     /** Includes the leader kill if the coverage check requires it: a membership change can defer it for a whole run. */

@@ -14,15 +14,45 @@ import io.meridian.chaos.check.RateLimits;
 import io.meridian.chaos.check.SessionGuarantees;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.history.Call;
+import io.meridian.chaos.history.HistoryFile;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
+import io.meridian.chaos.history.Recorder;
+import io.meridian.chaos.workload.Workload;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
-/** The checks that need only a history. */
+/** The checks of the Redis clients' history. */
 final class Checks {
     private Checks() {}
+
+    /** Makes the final reads of a workload that has stopped, saves its history in the folder, and checks it. */
+    static Map<String, Verdict> ofFinished(Workload workload, Recorder recorder, Path out, Consumer<String> log)
+            throws IOException {
+        Map<String, Verdict> verdicts = new LinkedHashMap<>();
+        try {
+            workload.finalReads();
+        } catch (IllegalStateException e) {
+            verdicts.put("final reads", new Verdict.Broken(String.valueOf(e.getMessage())));
+        }
+        List<Operation> history = recorder.operations();
+        Path file = out.resolve("history.jsonl");
+        HistoryFile.write(file, history);
+        log.accept(workload.movesToLaggingNode() + " sessions moved to a node that was behind their token");
+        log.accept("checking " + history.size() + " operations, saved in " + file);
+        List<String> problems = workload.problems();
+        verdicts.put(
+                "harness",
+                problems.isEmpty()
+                        ? new Verdict.Holds("no client failed")
+                        : new Verdict.Broken(String.join("\n", problems)));
+        verdicts.putAll(of(history));
+        return verdicts;
+    }
 
     /** Checks a history. The operations of the session {@code final} are its final reads. */
     static Map<String, Verdict> of(List<Operation> history) {

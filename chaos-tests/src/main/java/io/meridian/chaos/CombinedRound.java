@@ -109,6 +109,7 @@ final class CombinedRound {
     }
 
     Verdict run() throws IOException {
+        cluster.keepMetadataInOneRegion();
         cluster.start();
         // A wiped node cannot tell that the cluster exists until a member contacts it, so it gets no writer.
         List<String> writing = plan.loss().isRegionLoss() ? layout.nodes() : layout.without(List.of(first));

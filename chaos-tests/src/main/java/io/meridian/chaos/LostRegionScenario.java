@@ -91,6 +91,7 @@ final class LostRegionScenario {
 
     /** Starts rounds until the duration has elapsed, one of each kind first, and writes {@code report.txt}. */
     Report run(Duration duration, Path out) throws IOException, InterruptedException {
+        cluster.keepMetadataInOneRegion();
         cluster.start();
         network.setLatency(layout.crossRegionRoutes(), FAR);
         List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));

@@ -8,7 +8,6 @@ import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultTable;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.queue.QueueWorkload;
-import io.meridian.chaos.queue.WorkflowHost;
 import io.meridian.chaos.tenants.ManagementClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -50,8 +48,8 @@ record QueueScenario(ProcessCluster cluster, long seed, Consumer<String> log) {
         Verdict start = nodes.awaitReady();
         verdicts.put("start", start);
         if (!start.isBroken()) {
-            try (QueueWorkload workload = new QueueWorkload(cluster, api, seed, log)) {
-                addWorkflows(workload, out);
+            try (QueueWorkload workload = new QueueWorkload(cluster, api, Map.of(), seed, log)) {
+                workload.hostWorkflows(Distribution.root(), out);
                 try {
                     workload.operateGracefully();
                     verdicts.put("faults", workload.injectFaults(faults, faultDuration));
@@ -68,14 +66,5 @@ record QueueScenario(ProcessCluster cluster, long seed, Consumer<String> log) {
         Report report = new Report(verdicts);
         Files.writeString(out.resolve("report.txt"), "seed " + seed + "\n" + report.describe());
         return report;
-    }
-
-    private void addWorkflows(QueueWorkload workload, Path out) throws IOException {
-        Optional<String> obstacle = WorkflowHost.obstacle(Distribution.root());
-        if (obstacle.isPresent()) {
-            log.accept("leaving out workflows: " + obstacle.get());
-        } else {
-            workload.hostWorkflows(Distribution.root(), out);
-        }
     }
 }

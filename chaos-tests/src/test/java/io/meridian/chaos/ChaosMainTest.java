@@ -69,6 +69,8 @@ class ChaosMainTest {
         assertThat(ChaosMain.execute("--moves", "--members")).isEqualTo(2);
         assertThat(ChaosMain.execute("--members", "--learners=0")).isEqualTo(2);
         assertThat(ChaosMain.execute("--lost-region", "--only=kill-leader")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--survive-region", "--moves")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--survive-region", "--learners=0")).isEqualTo(2);
         assertThat(ChaosMain.execute("--tenants", "--moves")).isEqualTo(2);
         assertThat(ChaosMain.execute("--queue", "--moves")).isEqualTo(2);
         assertThat(ChaosMain.execute("--topics", "--containers")).isEqualTo(2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.chaos.cluster.Devices;
 import io.meridian.chaos.cluster.Disks;
+import io.meridian.chaos.queue.WorkflowHost;
 import io.meridian.testkit.Prerequisites;
 import io.meridian.testkit.Program;
 import java.io.IOException;
@@ -33,6 +34,7 @@ class LivingClusterIT {
                 "--replicas --minutes=0.75 --seed=" + SEED,
                 "--edges --minutes=1 --seed=" + SEED,
                 "--lost-region --topics --minutes=0.75 --seed=" + SEED,
+                "--survive-region --voters=1 --learners=1 --minutes=2 --seed=" + SEED,
                 "--combined --minutes=0 --seed=" + SEED);
     }
 
@@ -43,6 +45,9 @@ class LivingClusterIT {
         Program.require("redis-cli", "apt install redis-tools");
         if (options.contains("--devices") && !Devices.areAvailable()) {
             Prerequisites.unsupported("chaos " + options + ": the kernel offers no loop devices to this user");
+        }
+        if (options.contains("--survive-region")) {
+            WorkflowHost.obstacle(Distribution.root()).ifPresent(Prerequisites::missing);
         }
         Path parent = Path.of("target", "chaos");
         Privileges.disks(Disks.of(parent.resolve("probe"), List.of("disk"))).close();

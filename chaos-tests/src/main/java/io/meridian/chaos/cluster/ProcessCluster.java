@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class ProcessCluster implements Cluster {
     private final Thread shutdownHook = new Thread(this::killAll, "process-cluster-closer");
     private final OrphanReaper orphans;
     private final Infrastructure infrastructure;
+    private boolean hasRealClocks;
 
     private static final class Node {
         /** The launcher's arguments. */
@@ -163,6 +165,31 @@ public final class ProcessCluster implements Cluster {
         return ports;
     }
 
+    /** Starts nodes without libfaketime, which slows them down. Their clocks can then not be skewed. */
+    public synchronized void useRealClocks() {
+        hasRealClocks = true;
+    }
+
+    /** Keeps the metadata group's voters and databases where they start. Must be called before the first start. */
+    public void keepMetadataInOneRegion() throws IOException {
+        String setting = "placement: {spread-metadata: false}\n";
+        editConfigurations(yaml -> yaml + setting);
+        if (run(layout.nodes().getFirst(), Duration.ofMinutes(2), "config", "check")
+                        .status()
+                != 0) {
+            // A release that rejects the setting never spreads the group.
+            editConfigurations(yaml -> yaml.replace(setting, ""));
+        }
+    }
+
+    /** Changes the YAML that each node reads at its next start. */
+    public void editConfigurations(UnaryOperator<String> edit) throws IOException {
+        for (String name : layout.nodes()) {
+            Path file = configurationFile(name);
+            Files.writeString(file, edit.apply(Files.readString(file)));
+        }
+    }
+
     /** Adds an edge without starting it. It reaches its origins, in this order of preference, through the network. */
     public void addEdge(String name, List<String> origins) throws IOException {
         Address resp = Address.free();
@@ -240,7 +267,7 @@ public final class ProcessCluster implements Cluster {
                 builder.environment()
                         .merge("MERIDIAN_JAVA_OPTS", " -Djdk.net.hosts.file=" + hostsFile(name), String::concat);
             }
-            if (!edges.contains(name)) {
+            if (!hasRealClocks && !edges.contains(name)) {
                 infrastructure
                         .clocks()
                         .map(clocks -> clocks.environment(name))

@@ -59,7 +59,7 @@ public final class Operator {
         }
 
         /** Returns the voters of a group according to the table. */
-        List<String> voters(String group) {
+        public List<String> voters(String group) {
             return rows.valueStream()
                     .filter(row -> row.path("votes")
                             .valueStream()

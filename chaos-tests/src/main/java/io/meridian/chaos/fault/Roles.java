@@ -84,6 +84,14 @@ public interface Roles {
                 .findFirst();
     }
 
+    /** Returns the leader of a group, in any region, if all nodes name the same one. */
+    static Optional<String> agreedLeaderOf(Cluster cluster, String group) {
+        Set<String> named = cluster.layout().nodes().stream()
+                .map(node -> view(cluster, node, group).map(ReplicaView::leader).orElse(""))
+                .collect(Collectors.toSet());
+        return named.stream().findAny().filter(leader -> named.size() == 1 && !leader.isEmpty());
+    }
+
     /** A node and its view of its replica. */
     record NodeView(String node, ReplicaView view) {}
 

@@ -13,6 +13,7 @@ import io.meridian.chaos.tenants.ManagementClient;
 import io.meridian.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,12 @@ final class QueueAdmin {
     private volatile String group;
 
     /** Takes a cluster that is ready. */
-    QueueAdmin(ProcessCluster cluster, ManagementClient api, QueueEvents events, Consumer<String> log) {
+    QueueAdmin(
+            ProcessCluster cluster,
+            ManagementClient api,
+            Map<String, ?> options,
+            QueueEvents events,
+            Consumer<String> log) {
         this.cluster = cluster;
         this.api = api;
         this.operator = new Operator(cluster, log);
@@ -46,8 +52,9 @@ final class QueueAdmin {
         List<String> others = cluster.layout().regions().keySet().stream()
                 .filter(region -> !region.equals(home))
                 .toList();
-        JsonNode database = manage(
-                "POST", "database", Map.of("database_name", "jobs", "primary_region", home, "read_regions", others));
+        Map<String, Object> request = new HashMap<>(options);
+        request.putAll(Map.of("database_name", "jobs", "primary_region", home, "read_regions", others));
+        JsonNode database = manage("POST", "database", request);
         this.id = database.path("database_id").asText();
         this.name = database.path("name").asText();
         this.token = database.path("rest_token").asText();

@@ -14,6 +14,7 @@ import io.meridian.chaos.queue.check.Kind;
 import io.meridian.chaos.queue.check.Publish;
 import io.meridian.chaos.queue.check.QueueAudit;
 import io.meridian.chaos.queue.check.QueueChecks;
+import io.meridian.chaos.queue.check.QueueProgress;
 import io.meridian.chaos.queue.check.Requests;
 import io.meridian.chaos.queue.check.Restore;
 import io.meridian.chaos.queue.check.StepResult;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -73,8 +75,13 @@ public final class QueueWorkload implements AutoCloseable {
             """.formatted(backups)));
     }
 
-    /** Creates the database in a cluster that is ready, and starts the receiver. */
-    public QueueWorkload(ProcessCluster cluster, ManagementClient api, long seed, Consumer<String> log)
+    /**
+     * Creates the database in a cluster that is ready, and starts the receiver.
+     *
+     * @param options further fields of the request that creates the database
+     */
+    public QueueWorkload(
+            ProcessCluster cluster, ManagementClient api, Map<String, ?> options, long seed, Consumer<String> log)
             throws IOException {
         this.cluster = cluster;
         this.seed = seed;
@@ -82,15 +89,20 @@ public final class QueueWorkload implements AutoCloseable {
         this.log = log;
         this.clients = new Loops(random);
         this.mover = new Loops(random);
-        this.admin = new QueueAdmin(cluster, api, events, log);
+        this.admin = new QueueAdmin(cluster, api, options, events, log);
         this.client = new QueueClient(cluster, admin.token());
         this.auditor = new QueueAuditor(client);
         this.keys = client.require("GET", "/v2/keys");
         this.receiver = new Receiver(events, keys.path("current").asText());
     }
 
-    /** Adds workflows to the load. Requires that {@link WorkflowHost#obstacle} is empty. */
+    /** Adds workflows to the load, or logs why this machine cannot run them. */
     public void hostWorkflows(Path root, Path folder) throws IOException {
+        Optional<String> obstacle = WorkflowHost.obstacle(root);
+        if (obstacle.isPresent()) {
+            log.accept("leaving out workflows: " + obstacle.get());
+            return;
+        }
         workflows = new WorkflowHost(root, client, keys, events, folder.resolve("workflow.log"));
     }
 
@@ -208,6 +220,16 @@ public final class QueueWorkload implements AutoCloseable {
         restart.run();
         events.ended(Incident.Type.RESTART, node, restartMillis);
         awaitMore(Arrival.class, STRETCH / 4);
+    }
+
+    /** Tells the checks of a fault that the caller has injected, and has just healed. */
+    public void recordFault(Incident.Type type, String description, long sinceMillis) {
+        events.ended(type, description, sinceMillis);
+    }
+
+    /** The kinds of work that have not been both started and completed since then. */
+    public List<String> stalledSince(long sinceMillis) {
+        return QueueProgress.stalled(events, sinceMillis, workflows != null);
     }
 
     /** Ends a run without a restore: delivers some more, drains the queue, and checks the history. */

@@ -8,7 +8,6 @@ import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.RecoveryException;
 import io.meridian.chaos.queue.QueueWorkload;
-import io.meridian.chaos.queue.WorkflowHost;
 import io.meridian.chaos.tenants.ManagementClient;
 import io.meridian.chaos.topics.KafkaClients;
 import io.meridian.chaos.topics.TopicWorkload;
@@ -21,7 +20,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,14 +86,11 @@ final class UpgradeDrill implements Drill {
             return;
         }
         Path out = deployment.folder();
-        try (QueueWorkload queue = new QueueWorkload(deployment.cluster(), services.api(), seed, deployment::log);
+        try (QueueWorkload queue =
+                        new QueueWorkload(deployment.cluster(), services.api(), Map.of(), seed, deployment::log);
                 TopicWorkload topic = new TopicWorkload(services.kafka(), "topic", seed, out, deployment::log)) {
             try {
-                Optional<String> obstacle = WorkflowHost.obstacle(root);
-                obstacle.ifPresent(reason -> deployment.log("leaving out workflows: " + reason));
-                if (obstacle.isEmpty()) {
-                    queue.hostWorkflows(root, out);
-                }
+                queue.hostWorkflows(root, out);
                 clients.slowDown(SLOWDOWN);
                 topic.slowDown(SLOWDOWN);
                 queue.slowDown(SLOWDOWN);

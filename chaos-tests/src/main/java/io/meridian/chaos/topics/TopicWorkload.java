@@ -14,6 +14,7 @@ import io.meridian.chaos.topics.check.Send;
 import io.meridian.chaos.topics.check.TopicAudit;
 import io.meridian.chaos.topics.check.TopicChecks;
 import io.meridian.chaos.topics.check.TopicHistory;
+import io.meridian.chaos.topics.check.TopicProgress;
 import io.meridian.chaos.workload.Loops;
 import io.meridian.testkit.Await;
 import java.io.IOException;
@@ -108,6 +109,11 @@ public final class TopicWorkload implements AutoCloseable {
                     .forEach(send -> waiting.remove(send.client()));
             return waiting.stream().map(client -> client + " produces nothing").toList();
         });
+    }
+
+    /** The producers, consumers and groups that have got nothing done in these regions since then. */
+    public List<String> stalledSince(long sinceNanos, Collection<String> among) {
+        return TopicProgress.stalled(topic.events(), sinceNanos, among);
     }
 
     /** Tells the checks which losses to allow. */

@@ -39,6 +39,12 @@ public final class Workload {
             return replyTimeout.multipliedBy(5).dividedBy(2);
         }
 
+        /** Multiplies the clients' pauses. */
+        public Settings slowedDown(int factor) {
+            return new Settings(
+                    seed, clientsPerRegion, pauseMax.multipliedBy(factor), replyTimeout, activeKeys, usesPerKey);
+        }
+
         public static Settings standard(long seed) {
             return new Settings(seed, 4, Duration.ofMillis(16), Duration.ofSeconds(3), 3, 600);
         }
