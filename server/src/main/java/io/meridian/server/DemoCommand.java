@@ -37,7 +37,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "demo",
         description = "Runs a multi-region cluster in one process, for trying out or as a self-check.",
-        footer = "%nWhile it runs, it reads the lines 'kill NODE' and 'start NODE' from standard input.",
+        footer = "%nWhile it runs, it reads the lines 'kill NODE|REGION' and 'start NODE|REGION' from standard "
+                + "input.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class DemoCommand implements Callable<Integer> {
@@ -117,8 +118,9 @@ final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description = "Run a self-check on free ports: write, read at each consistency level, kill a leader, "
-                    + "verify, and exit with 0, with 1 after a violation, or with 69 if it could not finish")
+            description = "Run a self-check on free ports: write, read at each consistency level, kill a region "
+                    + "and a leader, verify, and exit with 0, with 1 after a violation, or with 69 if it could not "
+                    + "finish")
     private boolean check;
 
     @Option(names = "--dry-run", hidden = true, description = "Only validate the options, folder and ports")

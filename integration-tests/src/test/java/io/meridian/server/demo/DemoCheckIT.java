@@ -23,7 +23,8 @@ final class DemoCheckIT {
                 DemoCluster cluster =
                         DemoCluster.start(settings, folder, starting -> progress.step(starting::status))) {
             assertThat(cluster.awaitServing(60)).isTrue();
-            assertThat(cluster.kill("us-1")).isTrue();
+            DemoInput input = new DemoInput(cluster, out);
+            assertThat(input.execute("kill us")).isEqualTo("Killed us. 'start us' brings it back.");
 
             int status = new DemoCheck(cluster, out, progress, new CountDownLatch(1)).run();
 
@@ -32,6 +33,9 @@ final class DemoCheckIT {
                     .containsPattern("Still [01] of 2 nodes run, ")
                     .contains("The check could not finish: no node of us runs.", "No guarantee was violated")
                     .doesNotContain("WRONG");
+            assertThat(input.execute("kill us-1")).endsWith("it is not running.");
+            assertThat(input.execute("start us")).startsWith("Started us-1: ");
+            assertThat(input.execute("start us")).endsWith("it is already running.");
         }
     }
 }

@@ -50,7 +50,7 @@ final class DemoIT {
     /** Uses the distribution's launcher, because the promised minute is measured from launch to process exit. */
     @Test
     @Tag("long")
-    void checkWritesReadsKillsALeaderAndPassesWithinAMinute() throws Exception {
+    void checkWritesReadsKillsARegionAndALeaderAndPassesWithinAMinute() throws Exception {
         try (ServerProcess check = ServerProcess.start(List.of(LAUNCHER, "demo", "--check"), Map.of())) {
             int status = check.awaitExit();
 
@@ -73,6 +73,8 @@ final class DemoIT {
                                     + " write")
                     .containsPattern(
                             "[1-9][0-9]* writes acknowledged, .* each acknowledged write is present exactly once")
+                    .containsPattern("\nOutage: killed ap-south, .*\n  [1-9].* is present exactly once")
+                    .contains("\n  Without ap-south, creating a database in us-east and writing to it took ")
                     .containsPattern("Digests: [0-9]+ nodes hold identical data in 3 groups")
                     .endsWith("All guarantees held.")
                     .doesNotContain("WRONG");
@@ -89,6 +91,7 @@ final class DemoIT {
                     .contains(
                             "Starting 1 region of 1 node in this process",
                             "\nLevels: skipped, ",
+                            "\nOutage: skipped, ",
                             "\nFailover: skipped, ",
                             "\nDigests: skipped, ")
                     .endsWith("All guarantees held.")
@@ -202,6 +205,28 @@ final class DemoIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void printedDatabaseSurvivesItsRegion() throws Exception {
+        try (ServerProcess demo =
+                start(List.of("--nodes-per-region=1", "--resp-port=0", "--rest-port=0", "--data=" + folder))) {
+            String create = demo.awaitLine(line -> line.contains("--region ap-south --survive region"));
+            String write = paste(create.replace("bin/meridian", LAUNCHER + " 2>/dev/null") + "; set | grep ^UPSTASH_")
+                    + demo.awaitLine(line -> line.endsWith("INCR visits"));
+            assertThat(paste(write)).isEqualTo("1\n");
+
+            demo.type("kill ap-south");
+            demo.awaitLine(line -> line.startsWith("Killed ap-south."));
+
+            Await.until(
+                    "writes succeed",
+                    () -> paste(write.replace("INCR visits", "SET probe x")).equals("OK\n"));
+            assertThat(paste(write)).isEqualTo("2\n");
+            demo.type("start ap-south");
+            demo.awaitLine(line -> line.startsWith("Started ap-south-1: "));
+        }
+    }
+
     /** Runs the printed line with the test's own receiver, and checks the printed variables. */
     private static void publishAsPrinted(String page) {
         String publish = page.lines()
@@ -237,8 +262,8 @@ final class DemoIT {
 
         assertThat(demo.log())
                 .contains(
-                        "\nType 'kill NODE' or 'start NODE'.",
-                        "\nCannot kill mars-1: the nodes are us-1, eu-1.\n",
+                        "\nType 'kill NODE|REGION' or 'start NODE|REGION'.",
+                        "\nCannot kill mars-1: the nodes are us-1, eu-1; the regions are us, eu.\n",
                         "\nCannot start us-1: it is already running.\n",
                         "\nKilled us-1.");
         assertThat(paste("redis-cli -p " + resp + " PING || true")).contains("Connection refused");

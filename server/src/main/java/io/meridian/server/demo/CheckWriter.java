@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A client that writes in a loop and records the outcome of each write.
  *
  * <p>It cycles through incrementing a shared counter, appending to its own list, and setting its own register. If its
- * node dies it connects to another in the region. It never retries a write.
+ * node dies it connects to another, in the same region if one runs there. It never retries a write.
  */
 final class CheckWriter {
     static final String COUNTER = "check:counter";
@@ -21,6 +21,7 @@ final class CheckWriter {
 
     private final DemoCluster cluster;
     private final DemoCluster.Member first;
+    private final String token;
     private final int id;
     private final Thread thread;
 
@@ -42,9 +43,10 @@ final class CheckWriter {
 
     private record Write(Kind kind, int number, Outcome outcome, long startedNanos, long endedNanos) {}
 
-    CheckWriter(DemoCluster cluster, DemoCluster.Member first, int id) {
+    CheckWriter(DemoCluster cluster, DemoCluster.Member first, String token, int id) {
         this.cluster = cluster;
         this.first = first;
+        this.token = token;
         this.id = id;
         this.thread = Thread.ofPlatform().name("writer-" + id).unstarted(this::run);
     }
@@ -100,8 +102,8 @@ final class CheckWriter {
 
     private DemoClient connect() throws IOException {
         List<DemoCluster.Member> there = cluster.in(first.region());
-        return new DemoClient(
-                there.contains(first) ? first.resp() : there.getFirst().resp());
+        List<DemoCluster.Member> running = there.isEmpty() ? cluster.members() : there;
+        return DemoClient.logIn((running.contains(first) ? first : running.getFirst()).resp(), token);
     }
 
     private static @Nullable DemoClient closed(@Nullable DemoClient client) {
@@ -126,11 +128,6 @@ final class CheckWriter {
 
     private String register() {
         return "check:register:" + id;
-    }
-
-    /** Whether this writer is outside the home region. */
-    boolean isRemote() {
-        return !first.region().equals(cluster.settings().regions().getFirst());
     }
 
     private synchronized int count(Kind kind, Outcome outcome) {

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Survival;
+import io.meridian.server.cli.DemoAccount;
 import io.meridian.server.node.ExitCode;
+import io.meridian.server.node.Serving;
+import io.meridian.server.node.StartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -17,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The self-check: measures latencies, and verifies the consistency levels and recovery from a killed leader.
+ * The self-check: measures latencies, and verifies the consistency levels and recovery from a lost region or leader.
  *
  * <p>A violation is printed and counted, and the check continues so that it finds all of them. An error or a timeout
  * violates nothing: its step is repeated, and if it keeps failing, the check ends without a verdict.
@@ -27,6 +33,7 @@ public final class DemoCheck {
     private static final int HOME_WRITES = 200;
     private static final int REMOTE_CALLS = 15;
     private static final int ROUNDS = 12;
+    private static final int WRITES_BEFORE_KILL = 6;
     private static final long CONVERGE_SECONDS = 120;
     private static final int ATTEMPTS = 10;
 
@@ -84,8 +91,10 @@ public final class DemoCheck {
         String unfinished = null;
         try {
             warmUp();
+            settle();
             latencies();
             levels();
+            outage();
             failover();
             digests();
         } catch (StoppedException _) {
@@ -158,6 +167,11 @@ public final class DemoCheck {
         var _ = step(
                 "warming up",
                 _ -> repeat(firstIn(home), "session", LOCAL_READS / 4, REPEAT_NANOS, "SET", "check:warm", "x"));
+    }
+
+    private void settle() throws IOException {
+        progress.step(() -> "waiting for the cluster to place its voters: " + cluster.status());
+        await("the cluster to settle", () -> cluster.isSettled() && cluster.isServing());
     }
 
     private void latencies() throws IOException, InterruptedException {
@@ -235,30 +249,93 @@ public final class DemoCheck {
         out.flush();
     }
 
+    private void outage() throws IOException, InterruptedException {
+        String lost = cluster.regionToKill().orElse(null);
+        if (lost == null) {
+            print("Outage: skipped, it needs a control plane in three regions.");
+            return;
+        }
+        String token = step("creating a database", _ -> create(lost, Survival.REGION));
+        settle();
+        killWhileWriting(lost, token, _ -> {
+            cluster.kill(lost);
+            return "Outage: killed " + lost + ", home to the control plane and to a database that survives a region,";
+        });
+        String other = cluster.members().getFirst().region();
+        long started = System.nanoTime();
+        var _ = step("creating a database during the outage", _ -> {
+            try (DemoClient client = DemoClient.logIn(firstIn(other).resp(), create(other, Survival.NODE))) {
+                return client.call("SET", "check:created", "x");
+            }
+        });
+        print(String.format(
+                Locale.ROOT,
+                "  Without %s, creating a database in %s and writing to it took %.2f s.",
+                lost,
+                other,
+                (System.nanoTime() - started) / 1e9));
+        progress.step(() -> "starting " + lost + " again: " + cluster.status());
+        try {
+            var _ = cluster.restart(lost);
+        } catch (StartException failed) {
+            throw new IOException(lost + " did not start again: " + failed.getMessage(), failed);
+        }
+        settle();
+    }
+
+    /** Creates a database and returns its token. The name is new, because an earlier attempt may have left one. */
+    private String create(String region, Survival survival) throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        String body = json.createObjectNode()
+                .put("database_name", "check-" + System.currentTimeMillis())
+                .put("owner", DemoAccount.NAME)
+                .put("primary_region", region)
+                .put("survive", survival.word())
+                .toString();
+        try (DemoHttpClient api =
+                new DemoHttpClient(firstIn(region).node().consoleAddress().orElseThrow(), DemoCluster.OPERATOR_TOKEN)) {
+            return json.readTree(api.call("POST /v2/redis/database", body))
+                    .path("password")
+                    .asText();
+        }
+    }
+
     private void failover() throws IOException, InterruptedException {
-        int violationsBefore = violations;
         if (cluster.settings().nodesPerRegion() < 3) {
             out.println("Failover: skipped, it needs three nodes in a region.");
             return;
         }
-        progress.step(() -> "checking a failover");
+        killWhileWriting(home, DemoCluster.TOKEN, _ -> {
+            DemoCluster.Member leader = cluster.leaderOf(home)
+                    .orElseThrow(() -> new IOException("the group of " + home + " has no leader"));
+            cluster.kill(leader.name());
+            return "Failover: killed the leader " + leader.name();
+        });
+    }
+
+    /**
+     * Writes from each node of a database's home and from each other region, and requires that a kill loses nothing.
+     *
+     * @param kill returns the start of the report
+     */
+    private void killWhileWriting(String databaseHome, String token, Step<String> kill)
+            throws IOException, InterruptedException {
+        int violationsBefore = violations;
+        progress.step(() -> "writing before the kill");
         List<CheckWriter> writers = new ArrayList<>();
-        for (DemoCluster.Member member : cluster.in(home)) {
-            writers.add(new CheckWriter(cluster, member, writers.size()));
-        }
-        for (String region : remote) {
-            writers.add(new CheckWriter(cluster, cluster.in(region).getFirst(), writers.size()));
+        for (DemoCluster.Member member : cluster.members()) {
+            if (member.region().equals(databaseHome) || member.equals(firstIn(member.region()))) {
+                writers.add(new CheckWriter(cluster, member, token, writers.size()));
+            }
         }
         writers.forEach(CheckWriter::start);
-        DemoCluster.Member leader;
+        String killed;
         try {
-            awaitAcknowledged(writers, 50);
-            leader = step(
-                    "looking for the leader",
-                    _ -> cluster.leaderOf(home)
-                            .orElseThrow(() -> new IOException("the group of " + home + " has no leader")));
+            await(
+                    "every client to write",
+                    () -> writers.stream().allMatch(writer -> writer.acknowledged() >= WRITES_BEFORE_KILL));
+            killed = step("looking for the nodes to kill", kill);
             progress.step(() -> "waiting for writes after the kill: " + cluster.status());
-            cluster.kill(leader);
             awaitAcknowledgedAfter(writers, System.nanoTime());
         } finally {
             for (CheckWriter writer : writers) {
@@ -271,12 +348,12 @@ public final class DemoCheck {
         int refused = writers.stream().mapToInt(CheckWriter::notApplied).sum();
         out.printf(
                 Locale.ROOT,
-                "Failover: killed the leader %s with %d clients writing; for %.2f s no write was " + "acknowledged.%n",
-                leader.name(),
+                "%s with %d clients writing; for %.2f s no write was acknowledged.%n",
+                killed,
                 writers.size(),
                 gap);
-        String reading = remote.isEmpty() ? home : remote.getLast();
-        for (String problem : step("reading the writes back", _ -> problems(writers, reading))) {
+        String reading = cluster.members().getLast().region();
+        for (String problem : step("reading the writes back", _ -> problems(writers, reading, token))) {
             require(false, "%s", problem);
         }
         out.printf(
@@ -291,8 +368,8 @@ public final class DemoCheck {
         out.flush();
     }
 
-    private List<String> problems(List<CheckWriter> writers, String region) throws IOException {
-        try (DemoClient reader = new DemoClient(firstIn(region).resp())) {
+    private List<String> problems(List<CheckWriter> writers, String region, String token) throws IOException {
+        try (DemoClient reader = DemoClient.logIn(firstIn(region).resp(), token)) {
             reader.call("MERIDIAN", "CONSISTENCY", "linearizable");
             List<String> problems = new ArrayList<>();
             for (CheckWriter writer : writers) {
@@ -321,10 +398,6 @@ public final class DemoCheck {
             longest = Math.max(longest, times[i] - times[i - 1]);
         }
         return longest;
-    }
-
-    private void awaitAcknowledged(List<CheckWriter> writers, int each) throws IOException {
-        await("every client to write", () -> writers.stream().allMatch(w -> w.acknowledged() >= each || w.isRemote()));
     }
 
     private void awaitAcknowledgedAfter(List<CheckWriter> writers, long nanos) throws IOException {
@@ -358,10 +431,16 @@ public final class DemoCheck {
                 for (int group = 0; group < cluster.settings().groups(); group++) {
                     var _ = client.call("AUTH", DemoConfiguration.token(region, group));
                     int database = region * cluster.settings().groups() + group;
+                    Serving serving = member.node().serving();
+                    Layout layout = serving.topology()
+                            .layoutOf(serving.router().catalog().find(database).orElseThrow());
                     String[] words = client.call("MERIDIAN", "DIGEST").split(" ", -1);
                     for (int i = 0; i + 2 < words.length; i += 3) {
-                        String state = "database " + database + " in " + words[i] + " at index " + words[i + 1];
-                        digests.computeIfAbsent(state, _ -> new TreeMap<>()).put(member.name(), words[i + 2]);
+                        // The reply also lists other groups, which need not be on all nodes.
+                        if (layout.has(words[i])) {
+                            String state = "database " + database + " in " + words[i] + " at index " + words[i + 1];
+                            digests.computeIfAbsent(state, _ -> new TreeMap<>()).put(member.name(), words[i + 2]);
+                        }
                     }
                 }
             }

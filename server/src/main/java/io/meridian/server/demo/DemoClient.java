@@ -32,6 +32,18 @@ final class DemoClient implements Closeable {
         out = new BufferedOutputStream(socket.getOutputStream());
     }
 
+    /** Connects to the database of a token. */
+    static DemoClient logIn(InetSocketAddress address, String token) throws IOException {
+        DemoClient client = new DemoClient(address);
+        try {
+            client.call("AUTH", token);
+            return client;
+        } catch (IOException failed) {
+            client.close();
+            throw failed;
+        }
+    }
+
     /** An error reply. */
     static final class ErrorReply extends IOException {
         private static final long serialVersionUID = 1L;

@@ -2,11 +2,14 @@
 package io.meridian.server.demo;
 
 import io.meridian.metadata.HostPort;
+import io.meridian.metadata.Topology;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.queue.destination.ProcessPorts;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.node.EventLoops;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.Node;
+import io.meridian.server.node.Serving;
 import io.meridian.server.node.SharedResources;
 import io.meridian.server.node.StartException;
 import io.meridian.store.Replica;
@@ -29,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Runs all nodes of a demo in this process, each with the configuration that it would have in its own process. */
 public final class DemoCluster implements AutoCloseable {
@@ -71,15 +75,6 @@ public final class DemoCluster implements AutoCloseable {
         /** The URL of the node's {@code listen.console}, without a path. */
         public String consoleUrl() {
             return "http://" + node.consoleAddress().orElseThrow();
-        }
-
-        /** The node's role in the first group of a region. */
-        public String roleIn(String homeRegion) {
-            return node.serving()
-                    .store()
-                    .replica(homeRegion + "/0")
-                    .map(replica -> replica.status().role().toString())
-                    .orElse("none");
         }
     }
 
@@ -233,6 +228,16 @@ public final class DemoCluster implements AutoCloseable {
         return List.copyOf(configs.keySet());
     }
 
+    /** The node of this name, or else the nodes of this region, running or not. */
+    List<String> names(String nodeOrRegion) {
+        return configs.containsKey(nodeOrRegion)
+                ? List.of(nodeOrRegion)
+                : configs.values().stream()
+                        .filter(config -> config.region().name().equals(nodeOrRegion))
+                        .map(config -> config.node().name())
+                        .toList();
+    }
+
     /** The token of the database whose home is the i-th region. */
     public static String token(int i) {
         return i == 0 ? TOKEN : TOKEN + "-" + i;
@@ -255,10 +260,45 @@ public final class DemoCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** The leader of a region's first group, if any. */
+    /** A node's role in the group that now has a region's first database. */
+    String roleOf(Member member, String region) {
+        Serving serving = member.node().serving();
+        return serving.router()
+                .catalog()
+                .find(DemoConfiguration.databaseOf(settings, region))
+                .flatMap(database -> serving.store()
+                        .replica(serving.topology().layoutOf(database).main()))
+                .map(replica -> replica.status().role().toString())
+                .orElse("none");
+    }
+
+    /** The metadata group's home, whose loss is the hardest to survive; empty unless that group is to survive it. */
+    Optional<String> regionToKill() {
+        return topologies()
+                .filter(DemoCluster::spreadsMetadata)
+                .map(topology -> topology.metadataGroup().home().name())
+                .findFirst();
+    }
+
+    /** Whether no topology change runs, and none is due to spread the metadata group, as after the first start. */
+    boolean isSettled() {
+        return topologies()
+                .allMatch(topology -> !topology.isChanging()
+                        && (!spreadsMetadata(topology) || VoterSpread.isSpread(topology.metadataGroup(), topology)));
+    }
+
+    private static boolean spreadsMetadata(Topology topology) {
+        return topology.metadataGroup().survivesRegion() && topology.regions().size() >= VoterSpread.REGIONS;
+    }
+
+    private Stream<Topology> topologies() {
+        return members().stream().map(member -> member.node().serving().topology());
+    }
+
+    /** The leader of a region's first database, if any. */
     public Optional<Member> leaderOf(String region) {
         return members().stream()
-                .filter(member -> member.roleIn(region).equals("leader"))
+                .filter(member -> roleOf(member, region).equals("leader"))
                 .findFirst();
     }
 
@@ -299,39 +339,39 @@ public final class DemoCluster implements AutoCloseable {
                 .sum();
     }
 
-    private boolean isServing() {
+    boolean isServing() {
         return settings.regions().stream().allMatch(region -> leaderOf(region).isPresent())
                 && members().stream()
                         .allMatch(member -> member.node().serving().store().replicas().stream()
                                 .allMatch(Replica::isServing));
     }
 
-    /** Cuts a node off immediately, as if its machine had lost power: leadership is not transferred. */
-    public synchronized void kill(Member member) {
+    /** Cuts nodes off as if they had lost power, so that leadership is not transferred; false if none was running. */
+    synchronized boolean kill(String nodeOrRegion) {
         Map<String, Member> left = new LinkedHashMap<>(members);
-        left.remove(member.name());
+        List<Node> killed = names(nodeOrRegion).stream()
+                .map(left::remove)
+                .filter(Objects::nonNull)
+                .map(Member::node)
+                .toList();
         members = left;
-        if (member.node().isServing()) {
-            member.node().serving().crash();
-        }
-        member.node().close();
+        killed.stream().filter(Node::isServing).forEach(node -> node.serving().crash());
+        killed.forEach(Node::close);
+        return !killed.isEmpty();
     }
 
-    /** Kills a node by name; false if it is not running. */
-    synchronized boolean kill(String name) {
-        Optional<Member> member = Optional.ofNullable(members.get(name));
-        member.ifPresent(this::kill);
-        return member.isPresent();
-    }
-
-    /** Starts a node again from its data; empty if it is running. */
-    synchronized Optional<Member> restart(String name) throws StartException {
+    /** Starts killed nodes again from their data, and returns them. */
+    synchronized List<Member> restart(String nodeOrRegion) throws StartException {
         if (isClosed) {
             throw new StartException(ExitCode.UNAVAILABLE, "the demo is stopping");
         }
-        return members.containsKey(name)
-                ? Optional.empty()
-                : Optional.of(startNode(Objects.requireNonNull(configs.get(name))));
+        List<Member> started = new ArrayList<>();
+        for (String name : names(nodeOrRegion)) {
+            if (!members.containsKey(name)) {
+                started.add(startNode(Objects.requireNonNull(configs.get(name))));
+            }
+        }
+        return started;
     }
 
     @Override

@@ -155,10 +155,15 @@ record DemoConfiguration(String node, String region, int portOffset) {
     /** The database of one group of a region; its id determines the group. */
     private static String database(DemoSettings settings, int region, int group) {
         String home = settings.regions().get(region);
-        String name = (region == 0 ? "default" : home) + (group == 0 ? "" : "-" + group);
+        String name = databaseOf(settings, home) + (group == 0 ? "" : "-" + group);
         return "  " + name + ":\n    id: " + (region * settings.groups() + group) + "\n    home: " + home
                 + "\n    users:\n      default:\n        token: " + token(region, group) + "\n"
                 + (region == 0 && group == 0 ? signingKeys() : "");
+    }
+
+    /** The name of a region's first database. */
+    static String databaseOf(DemoSettings settings, String region) {
+        return region.equals(settings.regions().getFirst()) ? "default" : region;
     }
 
     private static String signingKeys() {

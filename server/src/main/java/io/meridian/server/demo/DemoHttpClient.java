@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * A minimal HTTP/1.1 client for the training run. The JDK's client would add its classes to the AOT cache, and every
+ * A minimal HTTP/1.1 client. In the training run, the JDK's client would add its classes to the AOT cache, and every
  * start would load them. Not thread-safe.
  */
 final class DemoHttpClient implements Closeable {

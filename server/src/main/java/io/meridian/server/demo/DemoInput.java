@@ -9,14 +9,16 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes the lines {@code kill NODE} and {@code start NODE}, and answers each with one line. */
+/** Executes the lines {@code kill NODE|REGION} and {@code start NODE|REGION}. */
 public final class DemoInput {
     private static final Logger LOG = LoggerFactory.getLogger(DemoInput.class);
 
     private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final DemoCluster cluster;
     private final PrintWriter out;
@@ -59,29 +61,49 @@ public final class DemoInput {
         }
     }
 
-    private String execute(String line) {
+    String execute(String line) throws InterruptedException {
         String[] words = line.strip().split("\\s+", -1);
         if (words.length != 2 || !(words[0].equals("kill") || words[0].equals("start"))) {
-            return "Type 'kill NODE' or 'start NODE'. Ctrl-C stops the demo.";
+            return "Type 'kill NODE|REGION' or 'start NODE|REGION'. Ctrl-C stops the demo.";
         }
         String verb = words[0];
-        String node = words[1];
-        String refusal = "Cannot " + verb + " " + node + ": ";
-        if (!cluster.names().contains(node)) {
-            return refusal + "the nodes are " + String.join(", ", cluster.names()) + ".";
+        String name = words[1];
+        List<String> regions = cluster.settings().regions();
+        String refusal = "Cannot " + verb + " " + name + ": ";
+        if (cluster.names(name).isEmpty()) {
+            return refusal + "the nodes are " + String.join(", ", cluster.names()) + "; the regions are "
+                    + String.join(", ", regions) + ".";
         }
         try {
             if (verb.equals("kill")) {
-                return cluster.kill(node)
-                        ? "Killed " + node + ". 'start " + node + "' brings it back."
+                if (regions.contains(name)) {
+                    awaitSettled();
+                }
+                return cluster.kill(name)
+                        ? "Killed " + name + ". 'start " + name + "' brings it back."
                         : refusal + "it is not running.";
             }
-            return cluster.restart(node)
-                    .map(member -> "Started " + node + ": " + endpoints(member))
-                    .orElse(refusal + "it is already running.");
+            List<String> started = cluster.restart(name).stream()
+                    .map(member -> "Started " + member.name() + ": " + endpoints(member))
+                    .toList();
+            return started.isEmpty()
+                    ? refusal + "it is already running."
+                    : String.join(System.lineSeparator(), started);
         } catch (StartException | RuntimeException failed) {
-            LOG.error("cannot {} {}", verb, node, failed);
+            LOG.error("cannot {} {}", verb, name, failed);
             return refusal + failed.getMessage();
+        }
+    }
+
+    /** The demo serves before its control plane can survive a region. */
+    private void awaitSettled() throws InterruptedException {
+        if (!cluster.isSettled()) {
+            out.println("Waiting up to " + SETTLE_TIMEOUT.toSeconds() + " s for the cluster to place its voters ...");
+            out.flush();
+        }
+        long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
+        while (!cluster.isSettled() && System.nanoTime() - deadline < 0) {
+            Thread.sleep(RETRY);
         }
     }
 

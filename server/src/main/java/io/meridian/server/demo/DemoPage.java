@@ -41,7 +41,7 @@ public final class DemoPage {
                 "Each region is home to a database, whose token works on every node of every region. " + "Without a");
         out.println("token, RESP connections use the database of " + regions.getFirst() + ".");
         if (cluster.settings().groups() > 1) {
-            out.println("The roles are those in each region's first group. Each further group has a "
+            out.println("The roles are those for each region's first database. Each further group has a "
                     + "database too: its token");
             out.println("is the region's token followed by -group-1, -group-2 and so on.");
         }
@@ -56,11 +56,12 @@ public final class DemoPage {
     private String role(DemoCluster.Member member) {
         List<String> learns = new ArrayList<>();
         for (String region : cluster.settings().regions()) {
-            if (member.roleIn(region).equals("learner")) {
+            if (cluster.roleOf(member, region).equals("learner")) {
                 learns.add(region);
             }
         }
-        return member.roleIn(member.region()) + (learns.isEmpty() ? "" : ", learns " + String.join(" ", learns));
+        return cluster.roleOf(member, member.region())
+                + (learns.isEmpty() ? "" : ", learns " + String.join(" ", learns));
     }
 
     private static String address(java.net.InetSocketAddress address) {
@@ -150,10 +151,34 @@ public final class DemoPage {
         howToCreate(home.consoleUrl());
         out.println("To check the cluster, or run any other admin command:");
         out.printf("  bin/meridian admin doctor --admin %s%n%n", home.admin());
+        cluster.regionToKill().ifPresent(this::howToLoseRegion);
         out.printf(
                 "To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n",
                 nodeToKill().name());
         out.println("Ctrl-C stops it.");
+    }
+
+    private void howToLoseRegion(String region) {
+        DemoCluster.Member survivor = cluster.members().stream()
+                .filter(member -> !member.region().equals(region))
+                .findFirst()
+                .orElseThrow();
+        out.printf(
+                "To try the loss of a region, create a database that survives it, and write from %s:%n",
+                survivor.region());
+        out.printf(
+                "  eval \"$(bin/meridian database create ledger --region %s --survive region%s)\"%n",
+                region, urlOption(survivor.consoleUrl()));
+        out.printf(
+                "  redis-cli -p %d --pass \"$UPSTASH_REDIS_REST_TOKEN\" --no-auth-warning INCR visits%n",
+                survivor.resp().getPort());
+        out.printf(
+                "Type 'kill %1$s' here, and repeat the write: the count goes on. 'start %1$s' ends the outage.%n%n",
+                region);
+    }
+
+    private static String urlOption(String url) {
+        return url.endsWith(":" + DemoAccount.PORT) ? "" : " --url " + url;
     }
 
     private void howToProduce(DemoCluster.Member home, DemoCluster.Member far) {
@@ -185,7 +210,7 @@ public final class DemoPage {
         List<DemoCluster.Member> members = cluster.members();
         return members.stream()
                 .skip(1)
-                .filter(member -> member.roleIn(member.region()).equals("leader"))
+                .filter(member -> cluster.roleOf(member, member.region()).equals("leader"))
                 .findFirst()
                 .orElse(members.getLast());
     }
@@ -212,8 +237,7 @@ public final class DemoPage {
         out.printf(
                 "The management API is at %s, with the account %s and the key %s. To create a database:%n",
                 url, DemoAccount.NAME, DemoAccount.KEY);
-        out.println(
-                "  bin/meridian database create shop" + (url.endsWith(":" + DemoAccount.PORT) ? "" : " --url " + url));
+        out.println("  bin/meridian database create shop" + urlOption(url));
         out.printf(
                 "  curl -u %s:%s %s/v2/redis/database -d '{\"database_name\":\"blog\",\"primary_region\":\"%s\"}'%n",
                 DemoAccount.NAME,
