@@ -11,6 +11,7 @@ import io.meridian.bench.scale.HugeCommand;
 import io.meridian.bench.scale.RestartCommand;
 import io.meridian.bench.scale.ScaleCommand;
 import io.meridian.bench.scale.WaitingCommand;
+import io.meridian.bench.survival.SurvivalCommand;
 import io.meridian.bench.tenants.TenantsCommand;
 import io.meridian.bench.topics.TopicsCommand;
 import java.util.Objects;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             CompareCommand.class,
             GeoCommand.class,
+            SurvivalCommand.class,
             GroupsCommand.class,
             ScaleCommand.class,
             HugeCommand.class,
@@ -65,7 +67,7 @@ public final class BenchMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants, queue, topics, "
-                        + "edge or jmh");
+                "missing command: compare, geo, survival, groups, scale, huge, restart, waiting, tenants, queue, "
+                        + "topics, edge or jmh");
     }
 }

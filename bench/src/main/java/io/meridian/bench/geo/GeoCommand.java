@@ -37,7 +37,10 @@ import picocli.CommandLine.Spec;
         })
 public final class GeoCommand implements Callable<Integer> {
     /** Nine nodes share the machine, and by default each could take half of its memory. */
-    private static final String HEAP = "-Xms256m -Xmx1g ";
+    public static final String HEAP = "-Xms256m -Xmx1g ";
+
+    /** Keeps the database in the home's first group, and a further group's traffic out of the counted bytes. */
+    private static final String SETTINGS = "placement.spread-metadata: false\n";
 
     @Spec
     private CommandSpec spec;
@@ -88,7 +91,7 @@ public final class GeoCommand implements Callable<Integer> {
         printSetup();
         try (SimulatedWan wan = new SimulatedWan();
                 MeridianRegion cluster = MeridianRegion.startWithRegions(
-                        SimulatedWan.FAR, wan, launcher, folder, HEAP + measuring.javaOpts())) {
+                        SimulatedWan.FAR, wan, SETTINGS, launcher, folder, HEAP + measuring.javaOpts())) {
             if (isMove) {
                 measureMove(cluster);
             } else {

@@ -7,6 +7,7 @@ import io.meridian.testkit.TcpProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ public final class SimulatedWan implements MeridianRegion.Network, AutoCloseable
 
     private static final String THIRD = "third";
     /** The regions other than home. */
-    static final List<String> FAR = List.of(SECOND, THIRD);
+    public static final List<String> FAR = List.of(SECOND, THIRD);
 
     private static final Map<Set<String>, Integer> ROUND_TRIP_MILLIS = Map.of(
             Set.of(MeridianRegion.HOME, SECOND), 80,
@@ -30,6 +31,7 @@ public final class SimulatedWan implements MeridianRegion.Network, AutoCloseable
     private record Route(Set<String> regions, int port) {}
 
     private final Map<Route, TcpProxy> proxies = new HashMap<>();
+    private final List<Link> homeLinks = new ArrayList<>();
 
     public static int roundTripMillis(String one, String other) {
         return Objects.requireNonNull(ROUND_TRIP_MILLIS.get(Set.of(one, other)));
@@ -44,8 +46,25 @@ public final class SimulatedWan implements MeridianRegion.Network, AutoCloseable
         InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         return proxies.computeIfAbsent(
                         new Route(Set.of(fromRegion, toRegion), port),
-                        _ -> TcpProxy.open(target, Link.delayed(oneWay), Link.delayed(oneWay)))
+                        route -> TcpProxy.open(target, newLink(route, oneWay), newLink(route, oneWay)))
                 .port();
+    }
+
+    private Link newLink(Route route, Duration oneWay) {
+        Link link = Link.delayed(oneWay);
+        if (route.regions().contains(MeridianRegion.HOME)) {
+            homeLinks.add(link);
+        }
+        return link;
+    }
+
+    /** Blocks all traffic between home and the other regions, without closing a connection. */
+    public void cutOffHome() {
+        homeLinks.forEach(Link::cut);
+    }
+
+    public void reconnectHome() {
+        homeLinks.forEach(Link::restore);
     }
 
     /** The total bytes so far between home and a region, in both directions. */

@@ -181,14 +181,20 @@ public final class MeridianRegion implements AutoCloseable {
                 false);
     }
 
-    /** Starts the home region and the given other regions, with three nodes each, connected by the given network. */
+    /**
+     * Starts the home region and the given other regions, with three nodes each, connected by the given network.
+     *
+     * @param settings whole lines of YAML
+     */
     public static MeridianRegion startWithRegions(
-            List<String> others, Network network, Path launcher, Path folder, String javaOpts)
+            List<String> others, Network network, String settings, Path launcher, Path folder, String javaOpts)
             throws IOException, InterruptedException {
         List<Node> nodes = new ArrayList<>(newNodes(HOME, VOTERS));
         others.forEach(region -> nodes.addAll(newNodes(region, VOTERS)));
         return start(
-                new MeridianRegion(launcher, folder.toAbsolutePath(), javaOpts, List.copyOf(nodes), network), false);
+                new MeridianRegion(
+                        launcher, folder.toAbsolutePath(), javaOpts, List.copyOf(nodes), network, 1, "", _ -> settings),
+                false);
     }
 
     /** Starts the home region and another one with a single learner, connected by the given network. */
@@ -407,9 +413,13 @@ public final class MeridianRegion implements AutoCloseable {
 
     /** Returns once a GET from the node's local replica returns this value. */
     public void awaitValue(Node node, String key, String value) throws InterruptedException {
+        awaitValue(node, node.target(), key, value);
+    }
+
+    private static void awaitValue(Node node, Target target, String key, String value) throws InterruptedException {
         Await.retry(node.name + " to show " + key, AWAIT_TIMEOUT, () -> {
             node.process.requireAlive();
-            try (RespClient client = RespClient.open(node.target().withConsistency("eventual"), TIMEOUT)) {
+            try (RespClient client = RespClient.open(target.withConsistency("eventual"), TIMEOUT)) {
                 return client.call("GET", key).filter(value::equals).isPresent();
             }
         });
@@ -417,12 +427,17 @@ public final class MeridianRegion implements AutoCloseable {
 
     /** Returns once all earlier writes are visible on all nodes. */
     public void awaitAll() throws IOException, InterruptedException {
+        awaitAll(leader().target());
+    }
+
+    /** The same for the database of a target. */
+    public void awaitAll(Target writer) throws IOException, InterruptedException {
         String mark = Long.toString(System.nanoTime());
-        try (RespClient client = RespClient.open(leader().target(), TIMEOUT)) {
+        try (RespClient client = RespClient.open(writer, TIMEOUT)) {
             client.call("SET", "mark", mark);
         }
         for (Node node : nodes) {
-            awaitValue(node, "mark", mark);
+            awaitValue(node, new Target(node.resp, writer.user(), writer.token()), "mark", mark);
         }
     }
 
@@ -443,11 +458,16 @@ public final class MeridianRegion implements AutoCloseable {
 
     /** The leader of the home region's first group; waits until there is one. */
     public Node leader() throws InterruptedException {
+        return leader(HOME + "/0", Node::target);
+    }
+
+    /** The leader of a group that these targets can see; waits until it is a node of the home region. */
+    public Node leader(String group, Function<Node, Target> targets) throws InterruptedException {
         Node[] leader = new Node[1];
         Await.retry("a leader", AWAIT_TIMEOUT, () -> {
             for (Node node : voters()) {
                 node.process.requireAlive();
-                if (groupLine(node, 0).contains("role=leader")) {
+                if (groupLine(targets.apply(node), group).contains("role=leader")) {
                     leader[0] = node;
                     return true;
                 }
@@ -478,11 +498,15 @@ public final class MeridianRegion implements AutoCloseable {
     }
 
     private static String groupLine(Node node, int group) throws IOException {
-        try (RespClient client = RespClient.open(node.target(), TIMEOUT)) {
+        return groupLine(node.target(), HOME + "/" + group);
+    }
+
+    private static String groupLine(Target target, String group) throws IOException {
+        try (RespClient client = RespClient.open(target, TIMEOUT)) {
             return client.call("INFO", "meridian")
                     .orElse("")
                     .lines()
-                    .filter(line -> line.startsWith("group") && line.contains("name=" + HOME + "/" + group + ","))
+                    .filter(line -> line.startsWith("group") && line.contains("name=" + group + ","))
                     .findFirst()
                     .orElse("");
         }

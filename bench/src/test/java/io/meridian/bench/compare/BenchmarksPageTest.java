@@ -36,6 +36,7 @@ class BenchmarksPageTest {
         "bench/results/queue.md,   queue",
         "bench/results/topics.md,  topics",
         "bench/results/edge.md,    edge",
+        "bench/results/survival.md, survival",
     })
     void aFileThatACommandRewritesHasItsMarkers(String file, String name) throws IOException {
         assertThat(Files.readString(ROOT.resolve(file)))
