@@ -47,6 +47,7 @@ nav:
       - docs/guides/edge.md
       - docs/guides/console.md
       - docs/guides/databases.md
+      - docs/guides/survival.md
       - docs/guides/usage.md
       - docs/guides/import.md
       - examples/README.md
