@@ -153,7 +153,7 @@ public final class Layouts {
         // A restore under another region name changes a database's first group, which never had a route here.
         active.computeIfPresent(
                 database.id(),
-                (_, old) -> old.now == null && !old.database.placement().equals(database.placement()) ? null : old);
+                (_, old) -> old.now == null && !old.database.firstLayout().equals(database.firstLayout()) ? null : old);
         DatabaseLayout state =
                 active.computeIfAbsent(database.id(), _ -> new DatabaseLayout(database, derive(database)));
         adopt(state, state.newest);

@@ -139,7 +139,9 @@ final class MovedDatabasesIT {
     void restoreRefusesToLeaveKeysWithoutAGroup() throws Exception {
         closeOld();
         for (String node : NODES) {
-            assertThat(restore(node, file -> file, " --dry-run")).contains("group eu/1, which the configuration lacks");
+            assertThat(restore(node, file -> file, " --dry-run"))
+                    .as("the cluster would add eu/1")
+                    .endsWith("status 0");
         }
         assertThat(restore(
                         "eu-1",

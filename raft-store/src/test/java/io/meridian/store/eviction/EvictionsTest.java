@@ -37,6 +37,8 @@ import io.meridian.store.raft.EntryBuilder;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.GroupClock;
 import io.meridian.time.NodeClock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,6 +141,26 @@ final class EvictionsTest {
         assertThat(hiddenLimitsOf(publish)).containsExactly(125_000 - used);
         room.rules(MemoryRules.of(1L << 30));
         assertThat(hiddenLimitsOf(publish)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOEVICTION", "VOLATILE_TTL"})
+    void manyEntriesInFlightCannotEachTakeHalfOfTheFreeMemory(EvictionPolicy policy) {
+        room.rules(MemoryRules.of(1_000_000).withPolicy(policy));
+        apply(1, new Section.Genesis(1, 1));
+        apply(2, new Section.FeatureLevel(FeatureLevels.LEVEL_4, "0.4.0"));
+        Map<Proposal, Bytes> inFlight = new LinkedHashMap<>();
+        for (int i = 0; i < 20; i++) {
+            Proposal proposal = new Proposal(batcher, List.of());
+            proposal.isBehindMany = i >= 2;
+            inFlight.put(proposal, build(proposal, "SETRANGE k" + i + " 200000 x"));
+        }
+
+        List<Reply> replies = new ArrayList<>();
+        inFlight.forEach((proposal, entry) -> replies.add(apply(3L + replies.size(), entry, proposal)));
+
+        assertThat(replies.subList(0, 3)).containsOnly(Reply.Int.of(200_001));
+        assertThat(replies.subList(7, 20)).containsOnly(Errors.OUT_OF_MEMORY);
     }
 
     private List<Long> hiddenLimitsOf(CommandBatch batch) {

@@ -24,13 +24,14 @@ final class FollowersTest {
     private final Set<String> connected = new HashSet<>(List.of("b", "c"));
     private final Set<PeerId> alive = new HashSet<>(List.of(B, C));
     private final Map<PeerId, Long> acknowledged = new HashMap<>(Map.of(B, 0L, C, 0L));
+    private final Set<String> remote = new HashSet<>();
     private long lastIndex = 10;
     private boolean isLeading = true;
     private long nowNanos;
     private final Followers followers = new Followers(
             () -> isLeading,
             this::node,
-            new RaftConfiguration(new Membership("here/0", List.of("a", "b", "c"), List.of()), "a", "c"::equals),
+            new RaftConfiguration(new Membership("here/0", List.of("a", "b", "c"), List.of()), "a", remote::contains),
             acknowledged::get,
             connected::contains,
             1_000);
@@ -68,6 +69,18 @@ final class FollowersTest {
 
         assertThat(followers.keepsUp("b")).isTrue();
         assertThat(followers.keepsUp("c")).isFalse();
+    }
+
+    @Test
+    void aVoterInAnotherRegionMayLackTheEntriesInFlight() {
+        pass(20);
+        assertThat(followers.isCaughtUp("b")).isFalse();
+        remote.addAll(List.of("b", "c"));
+        for (int tick = 0; tick < 20; tick++) {
+            pass(1);
+            assertThat(followers.isCaughtUp("b")).isTrue();
+            assertThat(followers.isCaughtUp("c")).isFalse();
+        }
     }
 
     @Test

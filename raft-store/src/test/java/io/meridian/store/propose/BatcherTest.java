@@ -16,9 +16,11 @@ import io.meridian.store.expiry.ActiveExpiry;
 import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.testkit.Await;
 import io.meridian.time.NodeClock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** How batches become entries, and what happens to those queued behind a failed one. */
@@ -45,11 +47,17 @@ public final class BatcherTest {
         final List<Runnable> later = new ArrayList<>();
         boolean isDiskBehind;
         boolean wasLast;
+        boolean spansRegions;
         long atOnceMax = Long.MAX_VALUE;
 
         @Override
         public boolean isDiskBehind() {
             return isDiskBehind;
+        }
+
+        @Override
+        public boolean mayPipelineOverWan(long bytes) {
+            return spansRegions;
         }
 
         @Override
@@ -138,6 +146,35 @@ public final class BatcherTest {
 
         assertThat(sizes()).containsExactly(1, 1, 8);
         assertThat(outcomes).containsExactly("b0 applied");
+    }
+
+    @Test
+    void overAWanEntriesFollowEachOtherAtIntervalsUpToALimit() {
+        AtomicLong now = new AtomicLong();
+        Batcher paced = new Batcher(
+                tuning,
+                counters,
+                log,
+                AdmissionQueueTest.of(tuning),
+                new Linger(0),
+                new NodeClock(now::get, Instant::now));
+        log.spansRegions = true;
+        paced.lead(1, null);
+        for (int i = 0; i < 5; i++) {
+            paced.submit(one.batch("SET k " + i), completion("early"));
+        }
+        assertThat(sizes()).containsExactly(1, 1);
+
+        now.addAndGet(2_000_000);
+        log.later.removeFirst().run();
+        assertThat(sizes()).containsExactly(1, 1, 3);
+        assertThat(log.proposed).map(proposal -> proposal.isBehindMany).containsExactly(false, false, true);
+
+        for (int i = 0; i < 100; i++) {
+            now.addAndGet(2_000_000);
+            paced.submit(one.batch("SET k " + i), completion("late"));
+        }
+        assertThat(log.proposed).hasSize(WanPipeline.ENTRIES_MAX);
     }
 
     @Test

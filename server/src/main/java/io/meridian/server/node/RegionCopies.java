@@ -8,6 +8,7 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
@@ -35,7 +36,9 @@ record RegionCopies(Store store, Supplier<Topology> topology) implements Compact
         if (group == null || own == null) {
             throw new IOException("this node no longer has group " + name);
         }
-        if (group.learners().isEmpty() || !store.hasDiskSpaceFor(SPARE_BYTES_MIN)) {
+        // Most voters have the segments already. If they span regions, the loss of one needs no failover.
+        boolean isSpread = !now.isChanging() && VoterSpread.isSpread(group, now);
+        if (isSpread || group.learners().isEmpty() || !store.hasDiskSpaceFor(SPARE_BYTES_MIN)) {
             return;
         }
         long index = own.appliedIndex();

@@ -31,6 +31,7 @@ import io.meridian.management.redis.QueueEndpoints;
 import io.meridian.management.redis.QueueUserEndpoints;
 import io.meridian.management.redis.RestEndpoints;
 import io.meridian.management.redis.SettingEndpoints;
+import io.meridian.management.redis.SurvivalEndpoints;
 import io.meridian.management.usage.BillingEndpoints;
 import io.meridian.management.usage.QueueStatisticsEndpoints;
 import io.meridian.management.usage.StatisticsEndpoints;
@@ -63,6 +64,7 @@ final class ManagementApiPageTest {
             new Section("Databases", DatabaseEndpoints.class),
             new Section("Single settings", SettingEndpoints.class),
             new Section("Regions and plans", OptionEndpoints.class),
+            new Section("Survival", SurvivalEndpoints.class),
             new Section("Backups", BackupEndpoints.class),
             new Section("A database's REST API", RestEndpoints.class),
             new Section("Diagnostics", DiagnosticsEndpoints.class),

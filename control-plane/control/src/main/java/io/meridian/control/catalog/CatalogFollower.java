@@ -153,7 +153,8 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
 
     /** Whether two versions have the same identity, which sessions and routes assume never to change. */
     private static boolean isSame(Database one, Database other) {
-        return one.name().equals(other.name()) && one.placement().equals(other.placement());
+        return one.name().equals(other.name())
+                && one.placement().group().equals(other.placement().group());
     }
 
     private Optional<Database> toServe(int id) {

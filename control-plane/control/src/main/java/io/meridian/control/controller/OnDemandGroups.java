@@ -19,6 +19,7 @@ import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import io.meridian.metadata.VoteBalancer;
 import io.meridian.metadata.VoterSpread;
+import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.RestoredGroup;
 import io.meridian.router.Router;
 import io.meridian.time.NodeClock;
@@ -123,6 +124,21 @@ public final class OnDemandGroups {
         return loader.collectReports(
                         leaderOf(group.id()).map(NodeId::new).stream().toList(), SLOW_RESPONSE)
                 .isSettled(group);
+    }
+
+    /** Whether most voters of a group have its segments of topics, which a new voter fetches only after the log. */
+    public boolean haveVotersSegments(Group group) throws InterruptedException {
+        ReplicaReports reports = loader.collectReports(group.voters(), SLOW_RESPONSE);
+        // A segment that no node has must not hold up the change.
+        long lost = reports.leaderOf(group)
+                .flatMap(leader -> reports.of(leader, group))
+                .map(ReplicaReport::getMissingSegments)
+                .orElse(0L);
+        return group.voters().stream()
+                        .flatMap(voter -> reports.of(voter, group).stream())
+                        .filter(report -> report.getIsServing() && report.getMissingSegments() <= lost)
+                        .count()
+                > group.voters().size() / 2;
     }
 
     /** Whether all nodes understand groups that survive a region. Does not block. */

@@ -90,7 +90,13 @@ public record ClusterDiagnostics(
                 : Stream.concat(Stream.of(leader), others.stream())
                         .map(NodeId::new)
                         .toList();
-        return Survival.of(voters, voter -> canVote(voter.name(), group), topology);
+        return Survival.of(voters, voter -> canVote(voter.name(), group) && hasSegments(voter.name(), group), topology);
+    }
+
+    private boolean hasSegments(String node, Group group) {
+        return replica(node, group)
+                .filter(replica -> replica.getMissingSegments() <= replica.getUnavailableSegments())
+                .isPresent();
     }
 
     /** Whether a replica is running and up to date. */

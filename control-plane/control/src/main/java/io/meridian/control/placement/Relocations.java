@@ -224,8 +224,8 @@ final class Relocations {
             throw new RefusedException("the cluster lacks its group");
         }
         for (Group group : locations.groupsOf(database, now)) {
-            if (group.survivesRegion() && !groups.hasSpreadVoters(group)) {
-                throw new RefusedException("group " + group.id() + " is still changing its voters");
+            if (group.survivesRegion() && !(groups.hasSpreadVoters(group) && groups.haveVotersSegments(group))) {
+                throw new RefusedException("group " + group.id() + " is still copying to its new voters");
             }
         }
     }

@@ -4,6 +4,7 @@ package io.meridian.management.redis;
 import io.meridian.control.doctor.ClusterDiagnostics;
 import io.meridian.control.doctor.ClusterPoller;
 import io.meridian.control.doctor.SurvivalCheck;
+import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Doc;
@@ -16,6 +17,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,8 @@ public final class SurvivalEndpoints {
                 Endpoint.named("listSurvival", "Shows what each database would survive now.", Permission.VIEW_DATABASES)
                         .at(HttpMethod.GET, "/v2/redis/survival")
                         .allowsDatabaseTokens()
-                        .returnsList(DatabaseSurvival.class, call -> describe(lookup.visibleTo(call))),
+                        .query("ids", "Only the databases with these ids, separated by commas.")
+                        .returnsList(DatabaseSurvival.class, this::list),
                 Endpoint.named("getSurvival", "Shows what a database would survive now.", Permission.VIEW_DATABASES)
                         .at(HttpMethod.GET, "/v2/redis/survival/{id}")
                         .allowsDatabaseTokens()
@@ -57,6 +60,13 @@ public final class SurvivalEndpoints {
                                 DatabaseSurvival.class,
                                 call -> describe(List.of(lookup.require(call, call.path("id"))))
                                         .getFirst()));
+    }
+
+    private List<DatabaseSurvival> list(ApiCall call) {
+        Optional<Set<String>> ids = call.query("ids").map(text -> Set.copyOf(List.of(text.split(",", -1))));
+        return describe(lookup.visibleTo(call).stream()
+                .filter(record -> ids.isEmpty() || ids.get().contains(record.getUuid()))
+                .toList());
     }
 
     private List<DatabaseSurvival> describe(List<DatabaseRecord> records) {
