@@ -5,7 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Clients;
 import io.meridian.http.Routes;
-import io.meridian.metadata.Quota;
+import io.meridian.metadata.limit.Quota;
 import io.meridian.resp.ClientTransport;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.router.RouterSession;

@@ -3,7 +3,7 @@ package io.meridian.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.metadata.Quota;
+import io.meridian.metadata.limit.Quota;
 import io.meridian.rest.HttpPeer.Answer;
 import io.meridian.router.testing.SingleNode;
 import java.util.ArrayList;

@@ -61,7 +61,7 @@ final class ArchitectureTest {
             engine.topic.admin engine.topic.compaction engine.topic.group engine.topic.transaction engine.topic.instance
             engine.family.topic engine.family
 
-            metadata.scram metadata
+            metadata.scram metadata.limit metadata
 
             store.time store.timer store.lock store.memory store.log store.files store.identity store.wire
             store.peer store.transport store.segment store.segment.repair store.common store.disk store.backup

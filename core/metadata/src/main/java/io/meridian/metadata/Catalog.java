@@ -2,6 +2,7 @@
 package io.meridian.metadata;
 
 import io.meridian.engine.DatabaseMap;
+import io.meridian.metadata.limit.TimeLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

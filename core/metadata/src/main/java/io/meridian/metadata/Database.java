@@ -5,6 +5,8 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.limit.Quota;
+import io.meridian.metadata.limit.TimeLimits;
 import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.KafkaCredentialRecord;
@@ -144,7 +146,7 @@ public record Database(
         return Optional.empty();
     }
 
-    static <T> Optional<T> ifSet(boolean isSet, T value) {
+    private static <T> Optional<T> ifSet(boolean isSet, T value) {
         return isSet ? Optional.of(value) : Optional.empty();
     }
 

@@ -4,6 +4,7 @@ package io.meridian.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.metadata.limit.Quota;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.metadata.Catalog;
-import io.meridian.metadata.TimeLimits;
+import io.meridian.metadata.limit.TimeLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.metadata.Database;
-import io.meridian.metadata.Quota;
+import io.meridian.metadata.limit.Quota;
 import io.meridian.router.budget.RateLimiter;
 import io.meridian.router.common.RouterErrors;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -7,7 +7,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.family.AllCommands;
-import io.meridian.metadata.TimeLimits;
+import io.meridian.metadata.limit.TimeLimits;
 import io.meridian.router.testing.EngineReplica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

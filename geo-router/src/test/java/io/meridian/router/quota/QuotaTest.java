@@ -9,7 +9,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.testing.CommandLine;
-import io.meridian.metadata.Quota;
+import io.meridian.metadata.limit.Quota;
 import io.meridian.router.Router;
 import io.meridian.router.RouterSession;
 import io.meridian.router.Routers;

@@ -2,7 +2,7 @@
 package io.meridian.kafka.api;
 
 import io.meridian.metadata.Database;
-import io.meridian.metadata.Limit;
+import io.meridian.metadata.limit.Limit;
 import java.util.Map;
 
 /**

@@ -4,7 +4,7 @@ package io.meridian.server.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.meridian.metadata.Limit;
+import io.meridian.metadata.limit.Limit;
 import io.meridian.server.config.PlanSettings;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
-import io.meridian.metadata.Limit;
+import io.meridian.metadata.limit.Limit;
 import io.meridian.server.config.schema.SettingType;
 import java.time.Duration;
 import java.util.Map;

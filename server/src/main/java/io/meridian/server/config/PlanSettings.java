@@ -3,8 +3,8 @@ package io.meridian.server.config;
 
 import io.meridian.management.plan.Plan;
 import io.meridian.management.plan.Plans;
-import io.meridian.metadata.Limit;
 import io.meridian.metadata.Survival;
+import io.meridian.metadata.limit.Limit;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingTable;

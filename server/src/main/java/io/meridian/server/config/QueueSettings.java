@@ -4,7 +4,7 @@ package io.meridian.server.config;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.metadata.AddressList;
-import io.meridian.metadata.Limit;
+import io.meridian.metadata.limit.Limit;
 import io.meridian.queue.common.QueuePolicies;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.destination.DestinationRules;

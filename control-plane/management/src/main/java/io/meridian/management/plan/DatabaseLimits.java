@@ -3,7 +3,7 @@ package io.meridian.management.plan;
 
 import io.meridian.management.json.Closed;
 import io.meridian.management.json.Doc;
-import io.meridian.metadata.Limit;
+import io.meridian.metadata.limit.Limit;
 import io.meridian.proto.LimitsRecord;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.meridian.management.plan;
 
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.Survival;
-import io.meridian.metadata.TimeLimits;
+import io.meridian.metadata.limit.TimeLimits;
 import io.meridian.proto.LimitsRecord;
 import java.util.ArrayList;
 import java.util.List;

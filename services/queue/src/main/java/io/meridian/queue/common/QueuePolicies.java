@@ -3,7 +3,7 @@ package io.meridian.queue.common;
 
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.metadata.Database;
-import io.meridian.metadata.Limit;
+import io.meridian.metadata.limit.Limit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;

@@ -15,7 +15,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.http.HttpException;
-import io.meridian.metadata.Quota;
+import io.meridian.metadata.limit.Quota;
 import io.meridian.router.common.RouterErrors;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.http.HttpException;
-import io.meridian.metadata.Quota;
+import io.meridian.metadata.limit.Quota;
 import io.meridian.router.common.RouterErrors;
 import java.time.Instant;
 import java.util.List;

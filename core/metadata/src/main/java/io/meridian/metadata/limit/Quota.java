@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.metadata;
+package io.meridian.metadata.limit;
 
 import java.util.Optional;
 

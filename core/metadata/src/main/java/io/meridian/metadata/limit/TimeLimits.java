@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.metadata;
+package io.meridian.metadata.limit;
 
 import io.meridian.engine.DatabaseIds;
 import io.meridian.proto.LimitsRecord;
@@ -28,9 +28,9 @@ public record TimeLimits(Optional<Long> scriptSteps, Optional<Long> timePerMinut
         return timePerMinuteMillis.orElse(DatabaseIds.isCreated(database) ? CREATED_CREDIT_MILLIS : 0L);
     }
 
-    static TimeLimits of(LimitsRecord limits) {
+    public static TimeLimits of(LimitsRecord limits) {
         return new TimeLimits(
-                Database.ifSet(limits.hasScriptSteps(), limits.getScriptSteps()),
-                Database.ifSet(limits.hasTimePerMinuteMillis(), limits.getTimePerMinuteMillis()));
+                Optional.of(limits.getScriptSteps()).filter(_ -> limits.hasScriptSteps()),
+                Optional.of(limits.getTimePerMinuteMillis()).filter(_ -> limits.hasTimePerMinuteMillis()));
     }
 }
