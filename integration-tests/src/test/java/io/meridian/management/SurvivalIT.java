@@ -13,7 +13,9 @@ import io.meridian.cluster.Operator;
 import io.meridian.cluster.Tenants;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.VoterSpread;
+import io.meridian.server.admin.ReplicaReadiness;
 import io.meridian.testkit.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,6 +101,7 @@ final class SurvivalIT {
             String named = "{'name':'no','primary_region':'ap','survive':";
             alice.post(CREATE, named + "'zone'}").fails(400, "node or region");
             alice.post(CREATE, named + "'region','read_regions':['eu']}").fails(400, "three regions");
+            alice.post(CREATE, named + "'region','read_regions':[]}").fails(400, "three regions");
             alice.post(CREATE, named + "'region','plan':'free'}").fails(403, "does not allow");
             JsonNode shop = create(alice, "shop", ",'survive':'region'");
             assertThat(shop.get("read_regions")).map(JsonNode::asText).containsExactlyInAnyOrder("eu", "us");
@@ -149,7 +152,9 @@ final class SurvivalIT {
     @Test
     @Tag("long")
     void otherDatabasesFailOverWithoutTheMetadataAndTheLeaderReturnsHome() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(plan(1, true), folder);
+        ClusterPlan plan =
+                plan(1, true).with("backup: {folder: " + Files.createDirectory(folder.resolve("backups")) + "}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
             awaitSpreadMetadata(cluster);
             ManagementClient alice = ManagementClient.of(cluster, "us-1", "alice");
@@ -167,11 +172,37 @@ final class SurvivalIT {
                         .map(group -> group.id().toString())
                         .containsExactly("ap/1");
 
+                var _ = alice.post("/v2/redis/create-backup/" + ManagementClient.idOf(shop), "{'name':'in the outage'}")
+                        .ok();
+                assertThat(alice.get("/v2/redis/list-backup/" + ManagementClient.idOf(shop))
+                                .ok()
+                                .toString())
+                        .contains("completed");
+
                 cluster.start("ap-1");
                 awaitSurvival(alice, shop, "survives", "region");
                 awaitSurvival(alice, shop, "leader_region", "ap");
                 writer.awaitMore();
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aVoterThatHasLostItsDiskIsNotReadyUntilItIsReplaced() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(plan(1, true), folder);
+                Operator operator = new Operator(cluster)) {
+            awaitSpreadMetadata(cluster);
+            operator.runUntilDone("us-1", "switch-over?run=1&from=eu&to=us");
+            cluster.kill("eu-1");
+            cluster.loseDisk("eu-1");
+            cluster.start("eu-1");
+            long waivedNanos = System.nanoTime() + ReplicaReadiness.REMOTE_TIMEOUT.toNanos();
+            Await.until("a learner would no longer be waited for", () -> System.nanoTime() - waivedNanos > 0);
+
+            assertThat(operator.read("eu-1", "readyz")).contains("[-]group ap/0");
+            operator.runUntilDone("us-1", "replace-node?name=eu-1");
+            cluster.awaitServing();
         }
     }
 
@@ -231,6 +262,12 @@ final class SurvivalIT {
             cluster.startNew(false, "sa-1");
             operator.runUntilDone("us-1", "add-region?run=5&name=sa&node=sa-1=" + cluster.peer("sa-1"));
             awaitSpreadMetadata(cluster);
+
+            operator.runUntilDone("us-1", "set-voters?run=6&group=ap/0&voter=ap-1");
+            awaitSpreadMetadata(cluster);
+            operator.runUntilDone("us-1", "spread-metadata?run=7&off");
+            operator.runUntilDone("us-1", "set-voters?run=8&group=ap/0&voter=ap-1");
+            awaitDoctor(operator, "", "admin spread-metadata");
         }
     }
 
@@ -252,10 +289,20 @@ final class SurvivalIT {
             operator.runUntilDone("us-1", "move-database?run=1&name=default&to=eu");
             awaitDoctor(operator, "?databases", "default +region +region +eu/1");
 
+            for (String node : cluster.plan().nodes()) {
+                operator.runUntilDone(node, "sleep?name=default");
+            }
             cluster.kill("eu-1");
             try (Client client = cluster.client("us-1")) {
                 assertThat(client.run("GETSET k w")).isEqualTo("v");
             }
+
+            cluster.kill("ap-1");
+            Await.until(
+                    "the dry run warns",
+                    () -> operator.post("us-1", "fail-over?from=eu&to=us&dry-run")
+                            .body()
+                            .contains("group eu/1 survives the loss of one region"));
         }
     }
 }

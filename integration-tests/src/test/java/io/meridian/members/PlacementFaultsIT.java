@@ -134,7 +134,8 @@ final class PlacementFaultsIT {
                             "ap-1", "fail-over?to=ap&run=2&accept-loss&group=" + placements.groupOf(homeOnly)))
                     .contains("no surviving replica");
 
-            assertThat(placements.locationOf(withEu)).isEqualTo(new Location("ap", List.of("eu", "us"), false, false, ""));
+            assertThat(placements.locationOf(withEu))
+                    .isEqualTo(new Location("ap", List.of("eu", "us"), false, false, ""));
             assertThat(placements.locationOf(homeOnly).home()).isEqualTo("us");
             assertThat(run(cluster, "ap-1", withEu, "SET after v", "MGET k late"))
                     .isEqualTo("[safe, (nil)]");

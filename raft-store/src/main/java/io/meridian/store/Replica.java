@@ -832,7 +832,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return applier.digestCoordinator();
     }
 
-    Leadership leadership() {
+    public Leadership leadership() {
         return leadership;
     }
 

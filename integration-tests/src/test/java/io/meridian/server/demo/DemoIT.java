@@ -50,7 +50,7 @@ final class DemoIT {
     /** Uses the distribution's launcher, because the promised minute is measured from launch to process exit. */
     @Test
     @Tag("long")
-    void checkWritesReadsKillsARegionAndALeaderAndPassesWithinAMinute() throws Exception {
+    void checkWritesReadsKillsALeaderAndPassesWithinAMinute() throws Exception {
         try (ServerProcess check = ServerProcess.start(List.of(LAUNCHER, "demo", "--check"), Map.of())) {
             int status = check.awaitExit();
 

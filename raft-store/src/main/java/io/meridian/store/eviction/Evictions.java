@@ -118,8 +118,11 @@ public final class Evictions {
         }
         List<Section> sections = new ArrayList<>();
         boolean[] isEnough = {true};
-        state.inspect(group -> bytes.forEach((database, added) -> isEnough[0] &=
-                planEviction(group, database, added == 0 ? 0 : HeapBytes.array(added), sections) || added == 0));
+        state.inspect(group -> {
+            proposal.cacheShare = shareOfCaches(group, bytes);
+            bytes.forEach((database, added) -> isEnough[0] &=
+                    planEviction(group, database, added == 0 ? 0 : HeapBytes.array(added), sections) || added == 0);
+        });
         if (first != null) {
             first.hasMemory = isEnough[0];
         }
@@ -212,9 +215,17 @@ public final class Evictions {
         return !canEvict || left + slack >= bytes;
     }
 
-    /** Whether this many bytes may be in flight at once, although they all name the same keys for eviction. */
-    public boolean hasRoomFor(long bytes) {
-        return bytes <= immediateBytesMax;
+    /** The greatest part of any evicting database's free memory and slack that these writes take. */
+    private double shareOfCaches(GroupState group, Map<Integer, Long> bytes) {
+        double share = 0;
+        for (Map.Entry<Integer, Long> added : bytes.entrySet()) {
+            int database = added.getKey();
+            if (memory.rules().policyOf(database).evicts()) {
+                long left = memory.freeBytesFor(database, group.usedBytes(database), freeBytes());
+                share = Math.max(share, added.getValue() / (Math.max(1.0, (double) left) + memory.slackOf(database)));
+            }
+        }
+        return share;
     }
 
     /** Builds the sections that bound what many entries in flight allocate together. Takes the state's shared lock. */

@@ -49,8 +49,8 @@ public final class Batcher {
          */
         boolean mustEvictFor(PendingBatch first);
 
-        /** Whether a commit waits for another region, and this many bytes may be in flight. Must not block. */
-        default boolean mayPipelineOverWan(long bytes) {
+        /** Whether a commit waits for another region, and the group allows many entries in flight. Must not block. */
+        default boolean mayPipelineOverWan() {
             return false;
         }
 
@@ -420,8 +420,10 @@ public final class Batcher {
 
     private boolean mayPipelineOverWan() {
         Proposal last = inFlight.getLast();
-        return log.mayPipelineOverWan(admission.waitingBytes())
+        return log.mayPipelineOverWan()
                 && inFlight.size() < WanPipeline.ENTRIES_MAX
+                // The entries in flight may all name the same keys for eviction.
+                && inFlight.stream().mapToDouble(entry -> entry.cacheShare).sum() < 1
                 && (admission.first() != null || !sections.isEmpty())
                 && last.evictsFor == null
                 && !last.mayBeRefused;
@@ -494,8 +496,7 @@ public final class Batcher {
             wan.completed(nanos);
             isAwaitedElsewhere |= proposal.hasForwarded;
             // An entry that is in flight to another region would bring the commit index too late.
-            isLast =
-                    (inFlight.isEmpty() || (isAwaitedElsewhere && log.mayPipelineOverWan(0))) && !isNextEntryImminent();
+            isLast = (inFlight.isEmpty() || (isAwaitedElsewhere && log.mayPipelineOverWan())) && !isNextEntryImminent();
             isAwaitedElsewhere &= !isLast;
         } finally {
             lock.unlock();

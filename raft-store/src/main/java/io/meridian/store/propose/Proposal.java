@@ -99,6 +99,9 @@ public final class Proposal implements Closure {
     /** Whether more entries are in flight than the free memory is divided among. */
     public boolean isBehindMany;
 
+    /** The part of its room that the entry takes from the fullest evicting database that it writes to. */
+    public volatile double cacheShare;
+
     // Whether any batch is traced; only then are stage times measured.
     private boolean isTraced;
     private long claimedNanos;

@@ -70,10 +70,8 @@ public final class LeaderLog implements Batcher.Log {
     }
 
     @Override
-    public boolean mayPipelineOverWan(long bytes) {
-        return raft.configuration().hasRemoteVoters()
-                && state.groupLevel() >= FeatureLevels.LEVEL_4
-                && evictions.hasRoomFor(bytes);
+    public boolean mayPipelineOverWan() {
+        return raft.configuration().hasRemoteVoters() && state.groupLevel() >= FeatureLevels.LEVEL_4;
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class BatcherTest {
         }
 
         @Override
-        public boolean mayPipelineOverWan(long bytes) {
+        public boolean mayPipelineOverWan() {
             return spansRegions;
         }
 
@@ -169,6 +169,12 @@ public final class BatcherTest {
         log.later.removeFirst().run();
         assertThat(sizes()).containsExactly(1, 1, 3);
         assertThat(log.proposed).map(proposal -> proposal.isBehindMany).containsExactly(false, false, true);
+
+        log.proposed.getFirst().cacheShare = 1;
+        now.addAndGet(2_000_000);
+        paced.submit(one.batch("SET k v"), completion("behind a full cache"));
+        assertThat(log.proposed).hasSize(3);
+        log.proposed.getFirst().cacheShare = 0;
 
         for (int i = 0; i < 100; i++) {
             now.addAndGet(2_000_000);

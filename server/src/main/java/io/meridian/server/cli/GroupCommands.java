@@ -79,8 +79,15 @@ final class GroupCommands {
             mixinStandardHelpOptions = true,
             footer = {"", TopologyCommands.FOOTER})
     static final class SpreadMetadata extends TopologyCommands.Change {
+        @Option(names = "--off", description = "Stops that. The voters stay until you change them with set-voters.")
+        private boolean isOff;
+
         @Override
-        void addTo(List<Parameter> parameters) {}
+        void addTo(List<Parameter> parameters) {
+            if (isOff) {
+                parameters.add(new Parameter("off", ""));
+            }
+        }
     }
 
     @Command(

@@ -78,9 +78,10 @@ final class ServingHealth {
                         && metadata.topology()
                                 .findGroup(GroupId.parse(replica.group()))
                                 .filter(group -> ReplicaReadiness.isNeeded(group, config.node(), config.region()))
-                                // No region must wait for the others to start.
+                                // A region need not wait for the others to start and elect a leader.
                                 .filter(group -> !metadata.topology().keepsSpread(group)
-                                        || replica.leader().isPresent())
+                                        || !replica.leadership().elected().isEmpty()
+                                        || replica.members().isLockedOut())
                                 .isPresent();
                 health.addLivenessCheck(
                         "group " + replica.group(), () -> replica.status().problem());

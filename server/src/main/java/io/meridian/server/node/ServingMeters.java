@@ -92,7 +92,7 @@ final class ServingMeters {
                     "Databases that would not survive the loss that they have asked to survive, counted by the leaders of "
                             + "their groups. A spread metadata group counts as one.",
                     Map.of("survive", goal.word()),
-                    () -> serving.placement().controller().countBelow(goal));
+                    () -> serving.placement().controller().risks().below(goal));
         }
         serving.replicas().listen(new NodeReplicas.Listener() {
             @Override

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
-import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.Layout;
@@ -117,16 +116,6 @@ public final class AutomaticChanges {
             throw new RefusedException(
                     outcome.state() == Outcome.State.REFUSED ? outcome.message() : "another change came first");
         }
-    }
-
-    /** Asks the cluster, for an operator, to keep the metadata group spread. */
-    public Outcome keepMetadataSpread(Operation.Request request, OnDemandGroups groups) {
-        return new TopologyChanges(loader)
-                .make(TopologyOperations.changeRequest(request, ChangeKind.SPREAD_METADATA.of()), (edit, reports) -> {
-                    groups.requireSurvivable(
-                            "the cluster", reports.topology().regions().size());
-                    edit.keepMetadataSpread(true);
-                });
     }
 
     /** Whether the change in progress is one that {@link #place} started for this database. Does not block. */

@@ -22,6 +22,7 @@ enum ChangeKind {
     RESTORE_VOTERS("restore the number of voters"),
     SPREAD_VOTERS("spread the voters of group %s over three regions"),
     SPREAD_METADATA("keep the metadata group spread over three regions"),
+    UNSPREAD_METADATA("leave the metadata group's voters to the operator"),
     ADD_REGION("add region %s"),
     REMOVE_REGION("remove region %s"),
     ADD_GROUP("add a group to %s"),

@@ -16,6 +16,7 @@ import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.LoggedBatch;
 import io.meridian.proto.ReplicaReport;
@@ -265,7 +266,12 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                         + ". Its keys may be unavailable until group " + underWay.getTarget()
                         + " has a leader, or 'admin cancel-move'");
         return lines(Stream.of(move, TopologyChanges.memoryShortage(next, replicaReports, memoryBytesMax))
-                .flatMap(Optional::stream));
+                        .flatMap(Optional::stream))
+                + lines(lost.stream()
+                        .filter(group -> VoterSpread.isSpread(group, replicaReports.topology()))
+                        .map(group -> "warning: group " + group.id()
+                                + " survives the loss of one region. If this region is the one that is cut off, THE"
+                                + " OTHERS STILL ACCEPT ITS WRITES, and a failover loses them"));
     }
 
     /** A replica can have the whole log and still lack segments of topics, after a snapshot install or a move. */

@@ -117,8 +117,8 @@ public final class MoveOperations {
     }
 
     /**
-     * The group to add for a move to a region. Operators cannot add one that survives a region, and need not replace a
-     * metadata group that admits no database.
+     * The group that a move to a region must add first: one that survives a region, which {@code add-group} cannot
+     * create, or an ordinary one if the region's own group holds only metadata.
      */
     private Optional<GroupSpec> missingTarget(String to, Database database, Bytes prefix) {
         Topology now = loader.topology();
@@ -247,7 +247,9 @@ public final class MoveOperations {
                 .orElseThrow(() -> new RefusedException("no group in " + named + " can take database " + database.name()
                         + ": each is dedicated to another database or to metadata, is being added or removed,"
                         + " differs in what it survives, or lacks one of the regions " + now.regionsOf(left)
-                        + ". Name a group, or see 'admin add-group'"));
+                        + (database.placement().survivesRegionIn(left)
+                                ? ". Name a region, or first let the database survive only a node"
+                                : ". Name a group, or see 'admin add-group'")));
     }
 
     private Outcome cancel(Operation.Request request) {

@@ -248,7 +248,10 @@ public final class OnDemandGroups {
         if (!hasVoters(spec, candidates, reports)) {
             throw new TimeoutException("this needs a new Raft group in region " + spec.home()
                     + (spec.survivesRegion()
-                            ? " and two others, and too few of their nodes are up"
+                            ? " and two others, and these nodes are not up: "
+                                    + candidates.stream()
+                                            .filter(Predicate.not(reports::mayVote))
+                                            .toList()
                             : ", and too few of that region's nodes are up"));
         }
         Set<GroupId> reserved = new HashSet<>(reports.reservedNames());

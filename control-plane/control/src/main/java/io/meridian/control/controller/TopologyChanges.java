@@ -63,6 +63,7 @@ record TopologyChanges(MetadataLoader loader) {
                     RESTORE_VOTERS,
                     SPREAD_VOTERS,
                     SPREAD_METADATA,
+                    UNSPREAD_METADATA,
                     ADD_REGION,
                     REMOVE_REGION,
                     ADD_GROUP,

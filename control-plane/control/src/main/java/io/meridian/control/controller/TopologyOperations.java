@@ -144,7 +144,7 @@ public final class TopologyOperations {
         return changes.make(changeRequest(request, key), (edit, replicaReports) -> {
             if (named.isPresent()) {
                 edit.vote(named.get(), node, isPromotion);
-                leaveToOperator(edit, named.get());
+
             } else if (isPromotion) {
                 promote(edit, node);
             } else {
@@ -158,17 +158,9 @@ public final class TopologyOperations {
     private Outcome setVoters(Operation.Request request) {
         GroupId group = GroupId.parse(request.required("group"));
         List<NodeId> voters = request.all("voter").stream().map(NodeId::new).toList();
-        return changes.make(changeRequest(request, ChangeKind.SET_VOTERS.of(group, voters)), (edit, _) -> {
-            edit.setVoters(group, voters);
-            leaveToOperator(edit, group);
-        });
-    }
-
-    /** The cluster does not undo an operator's choice of the metadata group's voters. */
-    private static void leaveToOperator(TopologyEdit edit, GroupId group) {
-        if (group.equals(edit.now().metadataGroup().id())) {
-            edit.keepMetadataSpread(false);
-        }
+        return changes.make(
+                changeRequest(request, ChangeKind.SET_VOTERS.of(group, voters)),
+                (edit, _) -> edit.setVoters(group, voters));
     }
 
     private Outcome addRegion(Operation.Request request) {

@@ -90,11 +90,11 @@ public final class SurvivalCheck {
                 .collect(Collectors.groupingBy(this::now, TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .stream()
-                .map(level -> "would survive "
-                        + (level.getKey() == Survival.NOTHING
-                                ? "no loss"
-                                : "a " + level.getKey().word()) + ": " + UnknownName.firstNames(level.getValue())
-                        + "\n")
+                .map(level -> (level.getKey() == Survival.NOTHING
+                                ? "would not survive the loss of a node"
+                                : "would survive the loss of a "
+                                        + level.getKey().word())
+                        + ": " + UnknownName.firstNames(level.getValue()) + "\n")
                 .collect(Collectors.joining());
     }
 

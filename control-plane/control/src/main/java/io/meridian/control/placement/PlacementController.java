@@ -7,14 +7,10 @@ import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.controller.MetadataLoader;
 import io.meridian.control.controller.OnDemandGroups;
+import io.meridian.control.controller.SpreadMetadataOperation;
 import io.meridian.control.doctor.Finding;
-import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.records.RecordStore;
-import io.meridian.metadata.NodeId;
-import io.meridian.metadata.Survival;
-import io.meridian.metadata.Topology;
-import io.meridian.metadata.VoteBalancer;
 import io.meridian.router.Router;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
@@ -121,43 +117,11 @@ public final class PlacementController implements AutoCloseable {
     }
 
     public void addTo(OperationRegistry operations) {
-        operations.add("spread-metadata", Operation.Role.ADMIN, spread::spreadMetadata);
+        new SpreadMetadataOperation(loader, groups, () -> spread.inMetadataGroup(loader.topology())).addTo(operations);
     }
 
-    /**
-     * How many databases survive less than this goal of theirs, among those that this node reports: a group's leader
-     * counts its databases, and the metadata group's leader also those that wait for a move. Metadata counts as one.
-     * A group of one or two voters was never meant to survive a node. Does not block.
-     */
-    public long countBelow(Survival goal) {
-        Topology now = loader.topology();
-        long inOwnGroups = now.groups().stream()
-                .filter(group -> Survival.of(group.survivesRegion()) == goal)
-                .filter(group -> group.survivesRegion() || group.voters().size() >= VoteBalancer.DEFAULT_VOTERS)
-                .filter(group -> store.replica(group.id().toString())
-                        .filter(replica ->
-                                replica.isLeader() && survivalOf(replica, now).isLessThan(goal))
-                        .isPresent())
-                .mapToLong(
-                        group -> group.isOnlyForMetadata() ? 1 : parts.loads().of(group.id()))
-                .sum();
-        if (goal != Survival.REGION || !isLeading) {
-            return inOwnGroups;
-        }
-        return inOwnGroups
-                + relocations.waiting().stream()
-                        .filter(database -> parts.locations().groupsOf(database, now).stream()
-                                .anyMatch(group -> !group.survivesRegion()
-                                        && database.placement().survivesRegionIn(group)))
-                        .count();
-    }
-
-    private Survival survivalOf(Replica leader, Topology now) {
-        List<NodeId> voters = Stream.concat(
-                        Stream.of(loader.self()),
-                        leader.members().otherVoters().stream().map(NodeId::new))
-                .toList();
-        return Survival.of(voters, voter -> voter.equals(loader.self()) || leader.keepsUp(voter.name()), now);
+    public RiskCount risks() {
+        return new RiskCount(loader, store, parts, () -> isLeading ? relocations.waiting() : List.of());
     }
 
     /** The work that keeps failing, for the doctor. */

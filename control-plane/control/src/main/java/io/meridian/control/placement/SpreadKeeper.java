@@ -6,14 +6,11 @@ import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.MetadataLoader;
 import io.meridian.control.controller.OnDemandGroups;
-import io.meridian.control.operation.Operation;
-import io.meridian.control.operation.Outcome;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
-import io.meridian.metadata.UnknownName;
 import io.meridian.metadata.VoterSpread;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +70,8 @@ final class SpreadKeeper {
         return attempts.computeIfAbsent(id, _ -> new Attempts(RETRIES, loader.clock()));
     }
 
-    private List<Database> inMetadataGroup(Topology now) {
+    /** The databases that have yet to leave the metadata group. */
+    List<Database> inMetadataGroup(Topology now) {
         return relocations.waiting().stream()
                 .filter(database -> locations.groupsOf(database, now).stream().anyMatch(Group::isOnlyForMetadata))
                 .toList();
@@ -92,30 +90,5 @@ final class SpreadKeeper {
                 attemptsOf(id).fail(problem);
             }
         });
-    }
-
-    /** {@code admin spread-metadata}, on any node: sets the goal, and then reports how far the cluster has come. */
-    Outcome spreadMetadata(Operation.Request request) {
-        Topology now = loader.topology();
-        Group metadata = now.metadataGroup();
-        if (!metadata.survivesRegion() || now.regions().size() < VoterSpread.REGIONS || request.isDryRun()) {
-            Outcome asked = changes.keepMetadataSpread(request, groups);
-            return request.isDryRun() && asked.state() == Outcome.State.DONE
-                    ? Outcome.done(asked.message() + "\nany databases of group " + metadata.id()
-                            + " first move to another group in " + metadata.home() + ", one at a time")
-                    : asked;
-        }
-        if (Relocations.isBusy(now)) {
-            return Outcome.inProgress("in progress: " + now.record().getChange().getDescription());
-        }
-        List<Database> left = inMetadataGroup(now);
-        if (!left.isEmpty()) {
-            return Outcome.inProgress(
-                    "waiting to move these databases, see 'admin doctor': " + UnknownName.firstNames(left));
-        }
-        return VoterSpread.isSpread(metadata, now)
-                ? Outcome.done("the metadata group " + metadata.id() + " survives a region, with the voters "
-                        + metadata.voters())
-                : Outcome.inProgress("waiting for up-to-date nodes in three regions");
     }
 }

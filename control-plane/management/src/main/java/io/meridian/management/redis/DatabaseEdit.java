@@ -176,7 +176,7 @@ final class DatabaseEdit {
     /**
      * Must follow the regions.
      *
-     * @param namedRegions the request's read regions; if it names none, the nearest ones are added as needed
+     * @param namedRegions the request's read regions; without that field, the nearest ones are added as needed
      */
     DatabaseEdit survive(@Nullable String word, @Nullable List<String> namedRegions) {
         if (word != null) {
@@ -184,7 +184,7 @@ final class DatabaseEdit {
             placement.setSurvivesRegion(survival == Survival.REGION);
             changed.add("survive " + survival.word());
             int missing = VoterSpread.REGIONS - 1 - placement.getReadRegionsCount();
-            if (survival == Survival.REGION && missing > 0 && (namedRegions == null || namedRegions.isEmpty())) {
+            if (survival == Survival.REGION && missing > 0 && namedRegions == null) {
                 addNearestRegions(missing);
             }
         }

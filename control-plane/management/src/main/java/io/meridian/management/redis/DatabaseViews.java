@@ -142,7 +142,7 @@ public final class DatabaseViews {
                 .map(Echoed.Spelling::word)
                 .toList();
         boolean isSingleRegion = Echoed.flag(record, Echoed.SINGLE_REGION, false);
-        Addresses.Endpoints at = addresses.of(record.getName(), home, call.request());
+        Addresses.Endpoints at = addresses.of(record.getName(), placement, call.request());
         LimitsRecord limits = states.defaultLimits(record).toBuilder()
                 .mergeFrom(record.getLimits())
                 .build();

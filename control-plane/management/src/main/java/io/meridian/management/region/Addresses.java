@@ -3,6 +3,7 @@ package io.meridian.management.region;
 
 import io.meridian.http.Request;
 import io.meridian.metadata.HostPort;
+import io.meridian.proto.PlacementRecord;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -49,10 +50,14 @@ public final class Addresses {
     }
 
     /** The addresses for the client of a request, which shows under which name it knows this machine. */
-    public Endpoints of(String database, String home, Request request) {
-        RegionSettings.Urls regional = settings.urlsByRegion().getOrDefault(home, settings.urls());
-        Optional<URI> redis = regional.redis().or(settings.urls()::redis);
-        Optional<URI> rest = regional.rest().or(settings.urls()::rest);
+    public Endpoints of(String database, PlacementRecord placement, Request request) {
+        String home = placement.getHome();
+        List<RegionSettings.Urls> homeFirst =
+                List.of(settings.urlsByRegion().getOrDefault(home, settings.urls()), settings.urls());
+        // The home's own URLs would be lost with it.
+        List<RegionSettings.Urls> urls = placement.getSurvivesRegion() ? homeFirst.reversed() : homeFirst;
+        Optional<URI> redis = urls.getFirst().redis().or(urls.getLast()::redis);
+        Optional<URI> rest = urls.getFirst().rest().or(urls.getLast()::rest);
         Optional<String> named = settings.domain().map(domain -> database + "." + domain);
 
         HostPort resp = redis.map(url -> new HostPort(hostOf(url), url.getPort() < 0 ? REDIS_PORT : url.getPort()))

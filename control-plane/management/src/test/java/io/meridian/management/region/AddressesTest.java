@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.http.Peer;
 import io.meridian.http.Request;
+import io.meridian.proto.PlacementRecord;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.net.InetAddress;
@@ -19,12 +20,15 @@ final class AddressesTest {
     private static final RegionSettings.Urls NO_URLS = new RegionSettings.Urls(Optional.empty(), Optional.empty());
     private static final RegionSettings NOTHING_SET = new RegionSettings(Map.of(), NO_URLS, Map.of(), Optional.empty());
 
+    private final PlacementRecord.Builder placement =
+            PlacementRecord.newBuilder().setHome("eu");
+
     private static InetSocketAddress at(String address, int port) {
         return new InetSocketAddress(InetAddress.ofLiteral(address), port);
     }
 
     /** The two URLs of the database shop-7, whose home is eu, for a request that has reached 192.0.2.1. */
-    private static String urls(RegionSettings settings, String bound, String hostHeader) {
+    private String urls(RegionSettings settings, String bound, String hostHeader) {
         Request request = new Request(
                 HttpMethod.GET,
                 "/",
@@ -34,7 +38,7 @@ final class AddressesTest {
                 new Peer(at("192.0.2.9", 1), at("192.0.2.1", 8000), false));
         Addresses.Listeners own = new Addresses.Listeners(
                 at(bound, 6379), at(bound, 8080), Optional.empty(), Optional.empty(), _ -> List.of(), false);
-        Addresses.Endpoints found = new Addresses(settings, own).of("shop-7", "eu", request);
+        Addresses.Endpoints found = new Addresses(settings, own).of("shop-7", placement.build(), request);
         return found.redisUrl() + " " + found.restUrl();
     }
 
@@ -60,5 +64,9 @@ final class AddressesTest {
                 .isEqualTo("rediss://eu.example:6379 https://all.example");
         assertThat(urls(new RegionSettings(Map.of(), common, regional, Optional.of("db.example")), "0.0.0.0", "x"))
                 .isEqualTo("rediss://shop-7.db.example:6379 https://shop-7.db.example");
+        placement.setSurvivesRegion(true);
+        assertThat(urls(new RegionSettings(Map.of(), common, regional, Optional.empty()), "0.0.0.0", "x"))
+                .as("unless the database is to outlast its home")
+                .isEqualTo("redis://all.example:7000 https://all.example");
     }
 }
