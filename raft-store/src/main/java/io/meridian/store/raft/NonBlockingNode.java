@@ -70,6 +70,8 @@ class NonBlockingNode extends NodeImpl {
     private final RandomGenerator random;
     private final ElectionBackoff backoff;
     private final BooleanSupplier isFrozen;
+    private final BooleanSupplier hasRemoteVoters;
+    private final RivalCandidates rivals;
 
     // The last leader contact for which a silence timer was set.
     private final AtomicLong watchedMillis = new AtomicLong(Long.MIN_VALUE);
@@ -89,8 +91,15 @@ class NonBlockingNode extends NodeImpl {
 
     /** @param isFrozen see {@link RaftMember#freezeLog} */
     NonBlockingNode(
-            String group, PeerId replica, RandomGenerator random, int electionTimeoutMillis, BooleanSupplier isFrozen) {
+            String group,
+            PeerId replica,
+            RandomGenerator random,
+            int electionTimeoutMillis,
+            BooleanSupplier isFrozen,
+            BooleanSupplier hasRemoteVoters) {
         super(group, replica);
+        this.hasRemoteVoters = hasRemoteVoters;
+        this.rivals = new RivalCandidates(replica.toString());
         this.isFrozen = isFrozen;
         this.random = random;
         this.backoff = new ElectionBackoff(electionTimeoutMillis);
@@ -263,12 +272,28 @@ class NonBlockingNode extends NodeImpl {
     @Override
     public Message handlePreVoteRequest(RequestVoteRequest request) {
         backoff.preVoted(request.getTerm());
-        return super.handlePreVoteRequest(request);
+        Message response = super.handlePreVoteRequest(request);
+        if (response instanceof RequestVoteResponse vote && vote.getGranted() && hasRemoteVoters.getAsBoolean()) {
+            rivals.granted(
+                    request.getServerId(), request.getTerm(), getOptions().getElectionTimeoutMs(), Utils.monotonicMs());
+        }
+        return response;
+    }
+
+    /** Delays a pre-vote only once, because a rival that hears no replies keeps asking. */
+    @Override
+    public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
+        long waitMillis = rivals.waitMillis(term + 1, getOptions().getElectionTimeoutMs(), Utils.monotonicMs());
+        if (response.getGranted() && waitMillis > 0) {
+            var _ = CoarseTimer.runAfter(
+                    waitMillis, () -> CoarseTimer.workers().execute(() -> countPreVote(voter, term, response)));
+        } else {
+            countPreVote(voter, term, response);
+        }
     }
 
     /** Ignores a pre-vote that is granted after the leader was heard again; JRaft would depose that leader. */
-    @Override
-    public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
+    private void countPreVote(PeerId voter, long term, RequestVoteResponse response) {
         if (response.getGranted()) {
             if (hasLeader() || isFrozen.getAsBoolean()) {
                 return;

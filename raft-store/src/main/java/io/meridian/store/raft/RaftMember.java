@@ -147,7 +147,13 @@ public final class RaftMember implements Supplier<Node> {
     }
 
     private NonBlockingNode newNode() {
-        return new NonBlockingNode(raftName, self(), random, tuning.electionTimeoutMillis(), this::isFrozen);
+        return new NonBlockingNode(
+                raftName,
+                self(),
+                random,
+                tuning.electionTimeoutMillis(),
+                this::isFrozen,
+                configuration::hasRemoteVoters);
     }
 
     /**

@@ -47,7 +47,7 @@ final class InlineAppendTest {
 
     private static final class OpenNode extends NonBlockingNode {
         OpenNode() {
-            super("inline", PeerTransport.peerId("a"), StoreEnvironment.SYSTEM_RANDOM, 1_000, () -> false);
+            super("inline", PeerTransport.peerId("a"), StoreEnvironment.SYSTEM_RANDOM, 1_000, () -> false, () -> false);
         }
 
         Lock lock() {
