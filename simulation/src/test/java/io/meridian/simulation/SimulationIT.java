@@ -7,8 +7,13 @@ import io.meridian.simulation.campaign.Failure;
 import io.meridian.simulation.campaign.Mutant;
 import io.meridian.simulation.campaign.Worker;
 import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.RandomPlans;
+import io.meridian.simulation.plan.Shape;
+import io.meridian.simulation.plan.Step;
+import io.meridian.simulation.plan.Target;
+import io.meridian.simulation.plan.Trigger;
 import io.meridian.simulation.scenario.Report;
 import io.meridian.testkit.SourceTree;
 import java.io.IOException;
@@ -88,6 +93,26 @@ class SimulationIT {
         Run several = simulate("--plan", plan, "--scenarios", "2", "--workers", "1");
         assertThat(several.status()).as(several.output()).isZero();
         assertThat(several.output()).contains("2 scenarios");
+    }
+
+    /** With these round trips, overlapping candidates would split about half of the elections. */
+    @Test
+    @Tag("long")
+    void fiveVotersElectALeaderInOneRoundAfterAnOutageOfTheirHome() throws IOException {
+        Shape shape = new Shape(List.of(2, 2, 1), 1, 160, 1_800, true, Shape.Spread.ALL);
+        int splits = 0;
+        try (Worker worker = new Worker(build())) {
+            for (int seed = 0; seed < 16; seed++) {
+                Step outage = new Step(
+                        Trigger.IDLE, 2_000 + 37 * seed, Action.REGION_OUTAGE, Target.DATABASE_LEADER, 0, seed, 300);
+                Report report = worker.run(new Plan(seed, shape, 1, List.of(), false, List.of(outage)), true);
+
+                assertThat(report.violated()).as("seed " + seed).isNull();
+                assertThat(report.timeline()).anyMatch(line -> line.endsWith("ms into the outage"));
+                splits += report.timeline().stream().anyMatch(line -> line.contains("reaching vote timeout")) ? 1 : 0;
+            }
+        }
+        assertThat(splits).isLessThan(5);
     }
 
     @Test

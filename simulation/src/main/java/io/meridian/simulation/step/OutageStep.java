@@ -32,8 +32,8 @@ record OutageStep(Plan plan, Cluster cluster, Activities activities, Faults faul
     Effect perform(Attempt attempt) {
         Scheduler scheduler = cluster.scheduler();
         long beganNanos = scheduler.nowNanos();
-        Optional<Group> group = spreadGroupOf(attempt);
         Runnable bringBack = faults.takeRegionDown(attempt);
+        Optional<Group> group = spreadGroupOf(attempt);
         List<Machine> waiting = new ArrayList<>(
                 cluster.serving().stream().filter(cluster::isMember).toList());
         waiting.removeAll(cluster.machinesOf(attempt.target().region()));
