@@ -330,7 +330,7 @@ final class Settings {
                     SettingType.duration("300ms", "60s"),
                     "1500ms",
                     "The election timeout: how long voters wait without hearing from a leader before "
-                            + "they elect another. Use at least ten times the round-trip time between " + "voters."));
+                            + "they elect another. Use at least ten times the round-trip time between voters."));
     static final Setting<Duration> SNAPSHOT_INTERVAL = TABLE.withDefault(
             "raft.snapshot-interval", SettingType.duration("1s", "7d"), "30m", "How often a group saves a snapshot.");
     static final Setting<Long> SNAPSHOT_LOG_BYTES = TABLE.withDefault(

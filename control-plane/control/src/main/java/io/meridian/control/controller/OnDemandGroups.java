@@ -251,7 +251,7 @@ public final class OnDemandGroups {
                             ? " and two others, and these nodes are not up: "
                                     + candidates.stream()
                                             .filter(Predicate.not(reports::mayVote))
-                                            .toList()
+                                            .toList() + ". Meanwhile a database can survive only a node"
                             : ", and too few of that region's nodes are up"));
         }
         Set<GroupId> reserved = new HashSet<>(reports.reservedNames());

@@ -404,7 +404,10 @@ record TopologyChanges(MetadataLoader loader) {
                                 && now.findGroup(group.id())
                                         .filter(before -> VoterSpread.isSpread(before, now))
                                         .isPresent())
-                        .map(group -> "\ngroup " + group.id() + " would no longer survive the loss of a region")
+                        .map(group -> "\ngroup " + group.id() + " would no longer survive the loss of a region"
+                                + (VoterSpread.ofAnyNodes().improve(group, next).isPresent()
+                                        ? ", until the cluster spreads its voters again: see docs/guides/survival.md"
+                                        : ""))
                         .collect(Collectors.joining());
     }
 
