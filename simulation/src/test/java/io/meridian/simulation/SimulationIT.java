@@ -95,7 +95,7 @@ class SimulationIT {
         assertThat(several.output()).contains("2 scenarios");
     }
 
-    /** With these round trips, overlapping candidates would split about half of the elections. */
+    /** With these round trips, overlapping candidates would split a third of the elections. */
     @Test
     @Tag("long")
     void fiveVotersElectALeaderInOneRoundAfterAnOutageOfTheirHome() throws IOException {
