@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -224,6 +225,59 @@ final class ManagedRestoreIT {
                     .as("a restore to before the creation of a deleted database")
                     .containsExactly(tenant.id());
         }
+    }
+
+    @Test
+    @Tag("long")
+    void databasesSurviveARegionAgainOrTheRestoreNamesThem() throws Exception {
+        ClusterPlan plan = planOf(List.of("us", "eu", "ap"), 1);
+        Tenant shop;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"), List.of())) {
+            for (String node : plan.nodes()) {
+                cluster.editConfiguration(
+                        node, file -> file.replace("    home: us\n", "    home: us\n    survive: region\n"));
+                cluster.start(node);
+            }
+            awaitSurvival(cluster, "default +region +region");
+            Placements placements = new Placements(cluster, "us-1");
+            shop = placements.createDedicated("shop", "us", "eu", "ap");
+            placements.change(shop, placement -> placement.setSurvivesRegion(true));
+            assertThat(placements.awaitPlaced(shop).survivesRegion()).isTrue();
+            assertThat(run(cluster, "us-1", shop, "SET k v")).isEqualTo("OK");
+            backUp(cluster);
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
+            String note = "add 'survive: region' for any that should survive more: default";
+            assertThat(admin(cluster, "us-1", "restore", "--dry-run").output()).contains(note);
+            assertThat(admin(cluster, "us-1", "restore").output()).contains(note);
+            for (String node : plan.nodes()) {
+                restore(cluster, node);
+                cluster.start(node);
+            }
+            awaitSurvival(cluster, shop.name() + " +region +region");
+            cluster.kill("us-1");
+            Await.until(
+                    "another region writes",
+                    () -> run(cluster, "eu-1", shop, "GETSET k v").equals("v"));
+        }
+    }
+
+    private static void awaitSurvival(LocalCluster cluster, String row) {
+        Await.until("the doctor lists " + row, () -> {
+            StringWriter out = new StringWriter();
+            var _ = CommandLines.run(
+                    List.of(
+                            "admin",
+                            "doctor",
+                            "--databases",
+                            "--admin",
+                            cluster.adminUrl("us-1"),
+                            "--admin-token",
+                            "root-key"),
+                    out);
+            return Pattern.compile(row).matcher(out.toString()).find();
+        });
     }
 
     private static Set<Integer> createdIn(String group, GroupFiles files) {

@@ -40,8 +40,8 @@ final class DatabaseSettings {
             "databases.<database>.survive",
             new SettingType<>(Survival.EXPECTED, Survival::parse, false),
             "The loss that it [survives](../guides/survival.md) without an operator. Use the same value on all nodes; "
-                    + "the database moves online after a change. Without it, a database stays as it is, and a new one "
-                    + "survives a node.");
+                    + "the database moves online after a change. Without it, a database stays as it is, and a new or "
+                    + "restored one survives a node.");
     static final Setting<Consistency> RESP = TABLE.withDefault(
             "databases.<database>.consistency.resp",
             SettingType.LEVEL,

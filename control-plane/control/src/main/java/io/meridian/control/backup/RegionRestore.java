@@ -7,6 +7,7 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.store.backup.Recovery;
 import io.meridian.store.files.StoreException;
@@ -14,6 +15,7 @@ import io.meridian.store.membership.RestoredGroups;
 import io.meridian.store.raft.RestoredReplica;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,8 @@ final class RegionRestore {
     private final boolean isDryRun;
     private final Map<String, Integer> pausedQueues = new TreeMap<>();
     private final Set<String> contestedNotes = new TreeSet<>();
+    // Moved databases whose configuration does not say what they survive. A backup does not record its group's voters.
+    private final List<Database> withoutSurvival = new ArrayList<>();
 
     /** The summary of a written state. The state itself must be released before it is loaded again for verification. */
     private record Unverified(GroupRows.Row row, RestoredReplica.Written written) {}
@@ -102,6 +106,13 @@ final class RegionRestore {
     private String notes() {
         int paused = pausedQueues.values().stream().mapToInt(Integer::intValue).sum();
         return String.join("", contestedNotes)
+                + (withoutSurvival.isEmpty() || config.topology().regions().size() < VoterSpread.REGIONS
+                        ? ""
+                        : "\nthese moved databases will survive only a node; add 'survive: region' for any that should survive more: "
+                                + withoutSurvival.stream()
+                                        .map(Database::name)
+                                        .distinct()
+                                        .collect(Collectors.joining(", ")))
                 + (paused == 0
                         ? ""
                         : "\ndatabases whose queue starts paused: " + paused
@@ -194,8 +205,12 @@ final class RegionRestore {
                         others,
                         group -> recovery.with(group, recovered -> {
                             ManagedContents contents = ManagedContents.of(recovered.state());
-                            if (!contents.served().isEmpty()
-                                    || !contents.movedIn(config.databases()).isEmpty()) {
+                            List<Database> movedIn = contents.movedIn(config.databases());
+                            movedIn.stream()
+                                    .filter(database ->
+                                            database.placement().survival().isEmpty())
+                                    .forEach(withoutSurvival::add);
+                            if (!contents.served().isEmpty() || !movedIn.isEmpty()) {
                                 groups.add(group);
                             }
                             return requireSame(group, recovered, rows);
