@@ -6,11 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.Operator;
+import io.meridian.cluster.Placements;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.kafka.compaction.Compactor;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Topology;
 import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -175,6 +181,31 @@ class CompactionIT {
                 }
             }
             Await.until("nothing is staged", () -> !hasStagedSegment(cluster, "eu-1", "ap"));
+        }
+    }
+
+    @Test
+    void aDatabaseThatSurvivesARegionIsCompactedDuringAnOutage() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(
+                ClusterPlan.threeRegions(2).withRoundTripMillis(0).with(Tenants.TOKEN_KEY));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            Placements placements = new Placements(cluster, "ap-1");
+            Tenant tenant = placements.createDedicated("shop", "ap", "eu", "us");
+            placements.change(tenant, placement -> placement.setSurvivesRegion(true));
+            assertThat(placements.awaitPlaced(tenant).survivesRegion()).isTrue();
+            Topology now = cluster.node("ap-1").topology();
+            NodeId learner = now.findGroup(GroupId.parse(placements.groupOf(tenant)))
+                    .orElseThrow()
+                    .learners()
+                    .getFirst();
+            plan.nodesOf(now.regionOf(learner.name()).orElseThrow().name()).forEach(cluster::kill);
+
+            KafkaClients clients = SaslUser.of(tenant).on(KafkaClients.of(cluster, "ap-1"), SaslUser.PLAIN);
+            create(clients, EAGER);
+            try (KafkaProducer<String, String> producer = clients.producer();
+                    KafkaConsumer<String, String> consumer = consumerOf(clients)) {
+                awaitOneRecordPerKey(consumer, produce(producer, 0));
+            }
         }
     }
 

@@ -7,6 +7,10 @@ import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.Operator;
+import io.meridian.cluster.Placements;
+import io.meridian.cluster.Tenants;
+import io.meridian.cluster.Tenants.Tenant;
+import io.meridian.store.Replica;
 import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,6 +109,43 @@ final class NewReplicaIT {
         }
     }
 
+    @Test
+    void aChangeToSurviveARegionEndsOnlyOnceMostVotersHaveTheSegments() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(
+                new ClusterPlan(List.of("us", "eu", "ap"), 1, 0, "raft: {retained-log-bytes: 0}" + SLOW_REPAIR)
+                        .with(Tenants.TOKEN_KEY));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            Placements placements = new Placements(cluster, "us-1");
+            Tenant tenant = placements.createDedicated("shop", "us");
+            KafkaClients clients = SaslUser.of(tenant).on(KafkaClients.of(cluster, "us-1"), SaslUser.PLAIN);
+            createTopic(clients);
+            Replica leader = cluster.node("us-1")
+                    .store()
+                    .replica(placements.groupOf(tenant))
+                    .orElseThrow();
+            for (int i = 0; i < 2; i++) {
+                produce(clients, 4 * i, 4 * i + 4);
+                saveSnapshot(leader);
+            }
+
+            placements.change(
+                    tenant,
+                    placement ->
+                            placement.addAllReadRegions(List.of("ap", "eu")).setSurvivesRegion(true));
+            awaitText(operator, "doctor", "is still copying to its new voters");
+            assertThat(placements.locationOf(tenant).modifyingState()).isNotEmpty();
+
+            cluster.stop("eu-1");
+            cluster.editConfiguration("eu-1", text -> text.replace(SLOW_REPAIR, "\n"));
+            cluster.start("eu-1");
+            assertThat(placements.awaitPlaced(tenant).survivesRegion()).isTrue();
+            cluster.kill("us-1");
+            assertThat(consume(SaslUser.of(tenant).on(KafkaClients.of(cluster, "eu-1"), SaslUser.PLAIN), 8))
+                    .hasSize(8);
+        }
+    }
+
     private List<Path> segmentFiles() {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file -> file.toString().matches(".*/topics/db-.*"))
@@ -124,16 +165,23 @@ final class NewReplicaIT {
 
     private static void createTopic(LocalCluster cluster) throws Exception {
         KafkaFixture.awaitTopics(cluster, "us-1");
-        try (Admin admin = KafkaClients.of(cluster, "us-1").admin()) {
+        createTopic(KafkaClients.of(cluster, "us-1"));
+    }
+
+    private static void createTopic(KafkaClients clients) throws Exception {
+        try (Admin admin = clients.admin()) {
             NewTopic topic = new NewTopic(PARTITION.topic(), 1, (short) 1).configs(Map.of("segment.bytes", "1048576"));
             admin.createTopics(List.of(topic)).all().get();
         }
     }
 
     private static void produce(LocalCluster cluster, int from, int to) throws Exception {
-        try (KafkaProducer<String, String> producer = KafkaClients.of(cluster, "us-1")
-                .with("enable.idempotence", false)
-                .producer()) {
+        produce(KafkaClients.of(cluster, "us-1"), from, to);
+    }
+
+    private static void produce(KafkaClients clients, int from, int to) throws Exception {
+        try (KafkaProducer<String, String> producer =
+                clients.with("enable.idempotence", false).producer()) {
             for (int i = from; i < to; i++) {
                 producer.send(new ProducerRecord<>(PARTITION.topic(), Integer.toString(i), PADDING))
                         .get();
@@ -143,9 +191,12 @@ final class NewReplicaIT {
 
     /** Returns the keys of the first records, each of which must be its offset. */
     private static List<Integer> consume(LocalCluster cluster, String node, int count) {
+        return consume(KafkaClients.of(cluster, node), count);
+    }
+
+    private static List<Integer> consume(KafkaClients clients, int count) {
         List<Integer> keys = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer =
-                KafkaClients.of(cluster, node).consumer()) {
+        try (KafkaConsumer<String, String> consumer = clients.consumer()) {
             consumer.assign(List.of(PARTITION));
             Await.until(() -> count + " records are read; so far: " + keys, () -> {
                 consumer.poll(Duration.ofMillis(200)).forEach(record -> {
@@ -163,12 +214,16 @@ final class NewReplicaIT {
         try (Client client = cluster.client("us-1")) {
             for (int i = 0; i < 2; i++) {
                 client.run("SET turn " + i);
-                Await.until("a snapshot is saved", () -> {
-                    CompletableFuture<Boolean> saved = new CompletableFuture<>();
-                    cluster.replica("us-1", "us").snapshot(saved::complete);
-                    return saved.join();
-                });
+                saveSnapshot(cluster.replica("us-1", "us"));
             }
         }
+    }
+
+    private static void saveSnapshot(Replica replica) {
+        Await.until("a snapshot is saved", () -> {
+            CompletableFuture<Boolean> saved = new CompletableFuture<>();
+            replica.snapshot(saved::complete);
+            return saved.join();
+        });
     }
 }

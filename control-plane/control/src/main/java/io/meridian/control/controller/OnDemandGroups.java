@@ -7,6 +7,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.GroupSpec;
@@ -19,7 +20,6 @@ import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import io.meridian.metadata.VoteBalancer;
 import io.meridian.metadata.VoterSpread;
-import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.RestoredGroup;
 import io.meridian.router.Router;
 import io.meridian.time.NodeClock;
@@ -126,19 +126,14 @@ public final class OnDemandGroups {
                 .isSettled(group);
     }
 
-    /** Whether most voters of a group have its segments of topics, which a new voter fetches only after the log. */
-    public boolean haveVotersSegments(Group group) throws InterruptedException {
+    /** An entry that a group's leader has just committed. Its incarnation is not set. */
+    public Layout.Fence recentEntry(Group group) throws TimeoutException, InterruptedException {
+        // Asking all voters leaves them a round trip in which to apply it.
         ReplicaReports reports = loader.collectReports(group.voters(), SLOW_RESPONSE);
-        // A segment that no node has must not hold up the change.
-        long lost = reports.leaderOf(group)
+        return reports.leaderOf(group)
                 .flatMap(leader -> reports.of(leader, group))
-                .map(ReplicaReport::getMissingSegments)
-                .orElse(0L);
-        return group.voters().stream()
-                        .flatMap(voter -> reports.of(voter, group).stream())
-                        .filter(report -> report.getIsServing() && report.getMissingSegments() <= lost)
-                        .count()
-                > group.voters().size() / 2;
+                .map(report -> new Layout.Fence(report.getGroup(), 0, report.getCommittedIndex(), report.getEpoch()))
+                .orElseThrow(() -> new TimeoutException("group " + group.id() + " has no leader"));
     }
 
     /** Whether all nodes understand groups that survive a region. Does not block. */

@@ -325,7 +325,7 @@ final class MoveAttempt {
                 return;
             }
             MovedSegments segments =
-                    MovedSegments.ask(repair, moves, move.getDatabase(), targetSteps.entry(), Set.of());
+                    MovedSegments.ask(repair, moves.topology(), move.getDatabase(), targetSteps.entry(), Set.of());
             if (segments.isOnMajority()) {
                 return;
             }

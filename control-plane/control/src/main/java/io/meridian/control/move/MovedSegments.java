@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
-import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Topology;
 import io.meridian.proto.SegmentStatus;
 import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.segment.repair.SegmentCopies;
@@ -19,13 +19,15 @@ import java.util.stream.Collectors;
  * How far the replicas of a move's target have fetched the segments of a database's topics. Only the rows that name the
  * segments pass through the target's log; each replica then fetches the files like any that it lacks.
  *
+ * <p>It also applies to the new voters of a group, whose snapshot has only those rows.
+ *
  * @param entry an entry of the target that follows the rows in question
  */
-record MovedSegments(List<String> voters, SegmentCopies copies, Layout.Fence entry) {
+public record MovedSegments(List<String> voters, SegmentCopies copies, Layout.Fence entry) {
     /** Asks the voters of an entry's group, and some more nodes. Blocks for a few seconds at most. */
-    static MovedSegments ask(
-            NodeRepair repair, MoveCoordinator moves, int database, Layout.Fence entry, Collection<String> others) {
-        List<String> voters = moves.topology().findGroup(GroupId.parse(entry.group())).stream()
+    public static MovedSegments ask(
+            NodeRepair repair, Topology topology, int database, Layout.Fence entry, Collection<String> others) {
+        List<String> voters = topology.findGroup(GroupId.parse(entry.group())).stream()
                 .flatMap(group -> group.voters().stream())
                 .map(NodeId::name)
                 .toList();
@@ -41,7 +43,7 @@ record MovedSegments(List<String> voters, SegmentCopies copies, Layout.Fence ent
         return copies.completeAt(entry.index());
     }
 
-    boolean isOnMajority() {
+    public boolean isOnMajority() {
         return voters.size() - incompleteVoters().size() >= majority();
     }
 
@@ -67,7 +69,7 @@ record MovedSegments(List<String> voters, SegmentCopies copies, Layout.Fence ent
     }
 
     /** What the incomplete voters lack, for the operator. */
-    String shortfall() {
+    public String shortfall() {
         return incompleteVoters().stream().map(copies::shortfallOf).collect(Collectors.joining("; "));
     }
 

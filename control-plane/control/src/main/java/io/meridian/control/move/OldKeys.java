@@ -93,7 +93,7 @@ final class OldKeys {
         return entries.stream()
                 .filter(entry -> entry.group().equals(effective.main()))
                 .findFirst()
-                .map(entry -> MovedSegments.ask(store.repair(), moves, partition.database(), entry, nodes));
+                .map(entry -> MovedSegments.ask(store.repair(), moves.topology(), partition.database(), entry, nodes));
     }
 
     private boolean mayHaveSegments(Partition partition) {

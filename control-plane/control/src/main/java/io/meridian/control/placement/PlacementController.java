@@ -59,15 +59,8 @@ public final class PlacementController implements AutoCloseable {
         this.groups = parts.groups();
         this.failoverReturn = new FailoverReturn(loader, router, records, databases.records());
         this.changes = new AutomaticChanges(loader, router);
-        this.relocations = new Relocations(
-                loader::topology,
-                databases,
-                router.catalog(),
-                records,
-                parts.locations(),
-                parts.groups(),
-                parts.loads(),
-                changes);
+        this.relocations =
+                new Relocations(loader::topology, databases, router.catalog(), records, parts, store.repair(), changes);
         this.spread = new SpreadKeeper(loader, relocations, parts, changes);
         this.parts = parts;
         this.cleanup = new GroupCleanup(

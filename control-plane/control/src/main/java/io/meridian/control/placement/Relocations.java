@@ -8,6 +8,7 @@ import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.control.doctor.Finding;
+import io.meridian.control.move.MovedSegments;
 import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
@@ -19,6 +20,7 @@ import io.meridian.proto.DatabaseRecord.Relocation;
 import io.meridian.proto.DatabaseRecord.State;
 import io.meridian.proto.PlacementRecord;
 import io.meridian.rpc.Backoff;
+import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,6 +65,7 @@ final class Relocations {
     private final Locations locations;
     private final OnDemandGroups groups;
     private final GroupLoads loads;
+    private final NodeRepair repair;
     private final AutomaticChanges changes;
     // By database id. Guarded by the monitor.
     private final SequencedMap<Integer, Request> queue = new LinkedHashMap<>();
@@ -78,9 +82,8 @@ final class Relocations {
             ManagedDatabases databases,
             Catalog catalog,
             RecordStore store,
-            Locations locations,
-            OnDemandGroups groups,
-            GroupLoads loads,
+            PlacementController.Parts parts,
+            NodeRepair repair,
             AutomaticChanges changes) {
         this.clock = store.clock();
         this.busyNanos = clock.nanos() - PAUSE_NANOS;
@@ -88,9 +91,10 @@ final class Relocations {
         this.databases = databases;
         this.catalog = catalog;
         this.store = store;
-        this.locations = locations;
-        this.groups = groups;
-        this.loads = loads;
+        this.locations = parts.locations();
+        this.groups = parts.groups();
+        this.loads = parts.loads();
+        this.repair = repair;
         this.changes = changes;
         databases.records().onChange(ids -> ids.forEach(this::follow));
         databases.records().all().forEach(record -> follow(record.getId()));
@@ -224,9 +228,21 @@ final class Relocations {
             throw new RefusedException("the cluster lacks its group");
         }
         for (Group group : locations.groupsOf(database, now)) {
-            if (group.survivesRegion() && !(groups.hasSpreadVoters(group) && groups.haveVotersSegments(group))) {
-                throw new RefusedException("group " + group.id() + " is still copying to its new voters");
+            if (group.survivesRegion()) {
+                requireSpread(database, group, now);
             }
+        }
+    }
+
+    private void requireSpread(Database database, Group group, Topology now)
+            throws RefusedException, TimeoutException, InterruptedException {
+        String copying = "group " + group.id() + " is still copying to its new voters";
+        if (!groups.hasSpreadVoters(group)) {
+            throw new RefusedException(copying);
+        }
+        MovedSegments segments = MovedSegments.ask(repair, now, database.id(), groups.recentEntry(group), Set.of());
+        if (!segments.isOnMajority()) {
+            throw new RefusedException(copying + ": " + segments.shortfall());
         }
     }
 
