@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberChanges implements AdminWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final int DEFAULT_VOTERS = 3;
 
     private enum Kind {
         DEMOTE_AND_PROMOTE,
@@ -160,15 +161,20 @@ public final class MemberChanges implements AdminWorkload {
 
     private void switchOver(Operator operator, String region) {
         String request = "switch-over?group=" + layout.group() + "&to=" + region;
-        change(operator, request, layout.nodes(), layout.nodesOf(region)::containsAll);
+        List<String> nodes = layout.nodesOf(region);
+        List<String> now = execute(operator, request, layout.nodes(), voters, nodes::containsAll);
+        int count = Math.min(nodes.size(), Math.max(DEFAULT_VOTERS, voters.size()));
+        if (now.size() < count) {
+            // A node was down. The cluster would give it its vote at some point during a later change.
+            setVoters(operator, nodes.subList(0, count));
+        } else {
+            awaitOneOf(List.of(now));
+        }
     }
 
     private void setVoters(Operator operator, List<String> wanted) {
-        change(
-                operator,
-                operator.setVoters(wanted),
-                layout.nodes(),
-                now -> Set.copyOf(now).equals(Set.copyOf(wanted)));
+        Predicate<List<String>> isWanted = now -> Set.copyOf(now).equals(Set.copyOf(wanted));
+        awaitOneOf(List.of(execute(operator, operator.setVoters(wanted), layout.nodes(), wanted, isWanted)));
     }
 
     /** Two operators request different voters at two nodes concurrently. Either may supersede the other. */
@@ -219,14 +225,27 @@ public final class MemberChanges implements AdminWorkload {
     }
 
     private void change(Operator operator, String request, List<String> nodes, Predicate<List<String>> isExpected) {
+        awaitOneOf(List.of(execute(operator, request, nodes, voters, isExpected)));
+    }
+
+    /**
+     * Returns the voters that an operation reports.
+     *
+     * @param ifUnchanged the voters if it had nothing to do, and so returns no table
+     */
+    private List<String> execute(
+            Operator operator,
+            String request,
+            List<String> nodes,
+            List<String> ifUnchanged,
+            Predicate<List<String>> isExpected) {
         Operator.Response response = operator.execute(request, shuffled(nodes));
-        // An operation with nothing to do returns no table.
-        List<String> now = response.rows().isEmpty() ? voters : response.voters(layout.group());
+        List<String> now = response.rows().isEmpty() ? ifUnchanged : response.voters(layout.group());
         if (!response.isDone() || !isExpected.test(now)) {
             throw new RecoveryException(
                     "%s finished with '%s', but the voters are %s".formatted(request, response.message(), now));
         }
-        awaitOneOf(List.of(now));
+        return now;
     }
 
     /** Waits until the replicas' roles match one of these voter lists. */

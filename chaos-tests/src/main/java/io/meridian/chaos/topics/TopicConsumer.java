@@ -98,8 +98,15 @@ final class TopicConsumer implements TopicClient, ConsumerRebalanceListener {
     }
 
     private void seek(TopicPartition partition, OffsetAndMetadata position) {
-        consumer.seek(partition, position);
-        next.put(partition, position.offset());
+        try {
+            consumer.seek(partition, position);
+            next.put(partition, position.offset());
+        } catch (IllegalStateException unassigned) {
+            // With KIP-848, a background thread may have given up the partition. Its next owner starts at the commit.
+            if (client.role() != Client.Role.KIP_848_MEMBER) {
+                throw unassigned;
+            }
+        }
     }
 
     private void record(ConsumerRecord<String, String> record) {
