@@ -68,7 +68,8 @@ final class OwnerClient {
 
     private void change(Tenant tenant, int draw) {
         String before = tenant.token();
-        if (draw < 38) {
+        // A short run might otherwise delete every moving database, and never see a move complete.
+        if (draw < 38 && (!tenant.isMoving() || tenants.moves() > 0)) {
             delete(tenant);
         } else if (draw < 55) {
             ManagementClient.Response rotated = send(Kind.ROTATE, tenant, "POST", "reset-password/", Map.of(), "");
