@@ -166,6 +166,7 @@ public final class MemberChanges implements AdminWorkload {
         int count = Math.min(nodes.size(), Math.max(DEFAULT_VOTERS, voters.size()));
         if (now.size() < count) {
             // A node was down. The cluster would give it its vote at some point during a later change.
+            awaitOneOf(Votes.supersets(now, nodes));
             setVoters(operator, nodes.subList(0, count));
         } else {
             awaitOneOf(List.of(now));

@@ -26,6 +26,12 @@ class VotesTest {
     }
 
     @Test
+    void supersetsKeepEveryVoter() {
+        List<String> all = List.of("a", "b", "c");
+        assertThat(Votes.supersets(List.of("a"), all)).containsExactly(List.of("a"), AB, AC, all);
+    }
+
+    @Test
     void leaderMustExistAndBeAVoter() {
         assertThat(Votes.matching(List.of(AB), Map.of("a", "follower", "b", "follower")))
                 .isEmpty();
