@@ -15,7 +15,6 @@ import io.meridian.store.membership.RestoredGroups;
 import io.meridian.store.raft.RestoredReplica;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +40,7 @@ final class RegionRestore {
     private final Map<String, Integer> pausedQueues = new TreeMap<>();
     private final Set<String> contestedNotes = new TreeSet<>();
     // Moved databases whose configuration does not say what they survive. A backup does not record its group's voters.
-    private final List<Database> withoutSurvival = new ArrayList<>();
+    private final Set<String> withoutSurvival = new TreeSet<>();
 
     /** The summary of a written state. The state itself must be released before it is loaded again for verification. */
     private record Unverified(GroupRows.Row row, RestoredReplica.Written written) {}
@@ -109,10 +108,7 @@ final class RegionRestore {
                 + (withoutSurvival.isEmpty() || config.topology().regions().size() < VoterSpread.REGIONS
                         ? ""
                         : "\nthese moved databases will survive only a node; add 'survive: region' for any that should survive more: "
-                                + withoutSurvival.stream()
-                                        .map(Database::name)
-                                        .distinct()
-                                        .collect(Collectors.joining(", ")))
+                                + String.join(", ", withoutSurvival))
                 + (paused == 0
                         ? ""
                         : "\ndatabases whose queue starts paused: " + paused
@@ -121,8 +117,16 @@ final class RegionRestore {
 
     /** Turns a recovered state into the one that the new group starts with. */
     private void prepare(String group, Recovery.Recovered recovered) throws IOException {
+        noteSurvival(recovered);
         pausedQueues.put(
                 group, recovered.prepareRestore(recovery.newNameOf(group).toString(), contested(group, recovered)));
+    }
+
+    private void noteSurvival(Recovery.Recovered recovered) {
+        ManagedContents.of(recovered.state()).movedIn(config.databases()).stream()
+                .filter(database -> database.placement().survival().isEmpty())
+                .map(Database::name)
+                .forEach(withoutSurvival::add);
     }
 
     /** See {@link CheckedRecovery#contested}; also notes the databases for the operator. */
@@ -205,12 +209,8 @@ final class RegionRestore {
                         others,
                         group -> recovery.with(group, recovered -> {
                             ManagedContents contents = ManagedContents.of(recovered.state());
-                            List<Database> movedIn = contents.movedIn(config.databases());
-                            movedIn.stream()
-                                    .filter(database ->
-                                            database.placement().survival().isEmpty())
-                                    .forEach(withoutSurvival::add);
-                            if (!contents.served().isEmpty() || !movedIn.isEmpty()) {
+                            if (!contents.served().isEmpty()
+                                    || !contents.movedIn(config.databases()).isEmpty()) {
                                 groups.add(group);
                             }
                             return requireSame(group, recovered, rows);
@@ -247,6 +247,7 @@ final class RegionRestore {
             recovery.addMovedSegments(recovered);
             recovered.checkFiles(recovery.progressOf(group));
             var _ = contested(group, recovered);
+            noteSurvival(recovered);
             return GroupRows.Row.of(recovered);
         });
     }
