@@ -10,6 +10,7 @@ import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.control.doctor.Finding;
 import io.meridian.control.move.MovedSegments;
 import io.meridian.control.records.RecordStore;
+import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
@@ -23,6 +24,7 @@ import io.meridian.rpc.Backoff;
 import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.time.NodeClock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +77,8 @@ final class Relocations {
     // The topology version for which all databases were checked.
     private final AtomicLong scannedVersion = new AtomicLong(-1);
 
-    private record Request(PlacementRecord placement, Attempts attempts) {}
+    /** @param spreadAt for each group, an entry from when its voters were first seen in three regions */
+    private record Request(PlacementRecord placement, Attempts attempts, Map<String, Layout.Fence> spreadAt) {}
 
     Relocations(
             Supplier<Topology> topology,
@@ -148,7 +151,7 @@ final class Relocations {
         if (wanted == null) {
             queue.remove(id);
         } else if (known == null || !known.placement().equals(wanted)) {
-            queue.put(id, new Request(wanted, new Attempts(RETRIES, clock)));
+            queue.put(id, new Request(wanted, new Attempts(RETRIES, clock), new HashMap<>()));
         }
     }
 
@@ -240,10 +243,20 @@ final class Relocations {
         if (!groups.hasSpreadVoters(group)) {
             throw new RefusedException(copying);
         }
-        MovedSegments segments = MovedSegments.ask(repair, now, database.id(), groups.recentEntry(group), Set.of());
+        Layout.Fence entry = firstOfEpoch(database, groups.recentEntry(group));
+        MovedSegments segments = MovedSegments.ask(repair, now, database.id(), entry, Set.of());
         if (!segments.isOnMajority()) {
             throw new RefusedException(copying + ": " + segments.shortfall());
         }
+    }
+
+    /** A retry keeps its entry: under steady writes, followers may never have the leader's latest. */
+    private synchronized Layout.Fence firstOfEpoch(Database database, Layout.Fence latest) {
+        Request request = queue.get(database.id());
+        return request == null
+                ? latest
+                : request.spreadAt()
+                        .merge(latest.group(), latest, (first, _) -> first.epoch() == latest.epoch() ? first : latest);
     }
 
     /** Removes a record's mark, unless its owner has asked for something else meanwhile. */
