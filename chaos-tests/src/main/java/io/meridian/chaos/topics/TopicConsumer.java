@@ -26,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.StaleMemberEpochException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /** Reads all partitions or, as a member of a group, reads its share, commits, and now and then leaves and rejoins. */
 final class TopicConsumer implements TopicClient, ConsumerRebalanceListener {
@@ -78,7 +79,9 @@ final class TopicConsumer implements TopicClient, ConsumerRebalanceListener {
         } catch (RetriableException
                 | CommitFailedException
                 | RebalanceInProgressException
-                | StaleMemberEpochException e) {
+                | StaleMemberEpochException
+                | UnknownMemberIdException e) {
+            // As with Kafka, poll throws the last one if a KIP-848 member is removed while it fetches its offsets.
             topic.events().add(ClientError.of(client, e));
         }
     }
