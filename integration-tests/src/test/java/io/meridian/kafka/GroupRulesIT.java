@@ -239,6 +239,22 @@ class GroupRulesIT {
                         method.getName().equals("rights") ? rights : method.invoke(session, arguments));
     }
 
+    @Test
+    void aMemberThatStaysInOrLeavesALostGroupGetsNoFatalError() {
+        for (int epoch : List.of(1, -1, -2)) {
+            ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData()
+                    .setGroupId(group)
+                    .setMemberId("member")
+                    .setInstanceId("instance")
+                    .setMemberEpoch(epoch);
+
+            assertThat(Errors.forCode(raw.call(request, 1, ConsumerGroupHeartbeatResponseData.class)
+                            .errorCode()))
+                    .as("epoch " + epoch)
+                    .isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        }
+    }
+
     private void inSession(Function<TopicSession, Object> action) {
         var _ = HandlerPort.inSession(kafka.cluster(), KafkaFixture.NODE, action)
                 .join();

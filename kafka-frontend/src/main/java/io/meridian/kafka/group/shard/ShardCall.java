@@ -72,10 +72,10 @@ record ShardCall(ShardRequest request, ApiMessage data, CompletableFuture<Bytes>
         };
     }
 
-    /** Whether this is a commit or a KIP-848 heartbeat of a client that has joined the group. */
+    /** Whether this is a commit or a KIP-848 heartbeat of a client that has joined the group, or is leaving it. */
     boolean isFromMember() {
         return data instanceof ConsumerGroupHeartbeatRequestData heartbeat
-                ? heartbeat.memberEpoch() > 0
+                ? heartbeat.memberEpoch() != 0
                 : isCommit() && simpleGroup().isEmpty();
     }
 
