@@ -23,7 +23,9 @@ public final class Operator {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(12);
     private static final Duration PAUSE = Duration.ofMillis(250);
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** Includes a restart. While the clients saturate two cores, a starting node gets about a tenth of one. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final ProcessCluster cluster;
     private final Consumer<String> log;
