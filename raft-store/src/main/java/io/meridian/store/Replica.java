@@ -828,6 +828,10 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return freshnessAnswers;
     }
 
+    Followers followers() {
+        return followers;
+    }
+
     DigestCoordinator digestCoordinator() {
         return applier.digestCoordinator();
     }

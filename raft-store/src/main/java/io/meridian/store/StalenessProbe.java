@@ -107,6 +107,9 @@ final class StalenessProbe implements AutoCloseable {
                         replica.group(),
                         ExpiredDatabases.newBuilder().addAllIds(overdue).build());
             }
+            if (replica.freshnessAnswers().isLagging()) {
+                question.addUnready(replica.group());
+            }
             if (replica.freshnessAnswers().isStalled() || replica.snapshots().needsEntry()) {
                 question.addStalled(replica.group());
             }

@@ -233,7 +233,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         return hasHello ? self.problemWith(hello, caller) : Optional.of("it sent no hello");
     }
 
-    private FreshnessAnswer answer(FreshnessQuestion question) {
+    private FreshnessAnswer answer(String node, FreshnessQuestion question) {
         FreshnessAnswer.Builder answer = FreshnessAnswer.newBuilder().setNumber(question.getNumber());
         for (String group : question.getGroupsList()) {
             Replica replica = replicas.get(group);
@@ -242,6 +242,9 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                 if (timeAhead != null) {
                     long now = clock.micros();
                     replica.leadership().onPeerTime(now + timeAhead, now + question.getWallAheadMicros());
+                }
+                if (!question.getUnreadyList().contains(group)) {
+                    replica.followers().onReady(node, clock.nanos());
                 }
                 // A new leader may be waiting for the wall clock in this probe.
                 replica.leadership().checkClocksIfWaiting();
@@ -302,7 +305,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             peerDisks.update(
                     node, question.getShouldNotLead(), question.getRefusesWrites(), question.getRefusesEntries());
             peerMemory.update(node, question.getUnsharedBytes(), question.getVersion());
-            answers.onNext(answer(question));
+            answers.onNext(answer(node, question));
         }
 
         @Override

@@ -398,6 +398,14 @@ public final class StoreCluster implements AutoCloseable {
         });
     }
 
+    /** Runs the action while a long read blocks a node's applier. The node still appends entries. */
+    public void whileNotApplying(String node, Runnable action) {
+        var _ = replica(node).state().read(state -> {
+            action.run();
+            return state;
+        });
+    }
+
     public Replica leader() {
         AtomicReference<@Nullable Replica> leader = new AtomicReference<>();
         Await.until("there is a leader", () -> {

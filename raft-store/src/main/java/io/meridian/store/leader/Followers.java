@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Tracks, for the leader, which other voters keep up: only those count towards a majority and can lead next.
  *
  * <p>A node may be connected while its replica has stopped or spends minutes installing a snapshot. Store timer thread
- * only, except for {@link #keepsUp}.
+ * only, except for {@link #keepsUp} and {@link #onReady}.
  */
 public final class Followers {
     private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
@@ -35,6 +35,8 @@ public final class Followers {
     private final long timeoutNanos;
     private final Map<PeerId, Mark> marks = new ConcurrentHashMap<>();
     private final Set<PeerId> caughtUp = new HashSet<>();
+    // When each node last reported that it is ready to lead.
+    private final Map<String, Long> readyNanos = new ConcurrentHashMap<>();
     // The last log index at the previous tick.
     private long lastIndex;
     private volatile long tickedNanos;
@@ -66,6 +68,7 @@ public final class Followers {
         caughtUp.clear();
         if (!isLeading.getAsBoolean()) {
             marks.clear();
+            readyNanos.clear();
             lastIndex = 0;
             return;
         }
@@ -100,6 +103,17 @@ public final class Followers {
      */
     boolean isCaughtUp(String name) {
         return caughtUp.contains(configuration.replicaOn(name));
+    }
+
+    /** Records a node's report that it could accept writes as soon as it is elected. */
+    public void onReady(String name, long nowNanos) {
+        readyNanos.put(name, nowNanos);
+    }
+
+    /** Whether a node has reported that within an election timeout. One that has the log may still be applying it. */
+    boolean isReady(String name) {
+        Long reported = readyNanos.get(name);
+        return reported != null && tickedNanos - reported < timeoutNanos / TIMEOUT_TIMEOUTS;
     }
 
     /** Whether a node's voter keeps up. A new leader assumes so while the node is connected. */

@@ -99,7 +99,7 @@ public final class LeaderTransfer {
         HomeReturn home = new HomeReturn(
                 context.node(),
                 regions::areTogether,
-                voter -> followers.isCaughtUp(voter) && !peerDisks.shouldNotLead(voter),
+                voter -> followers.isCaughtUp(voter) && followers.isReady(voter) && !peerDisks.shouldNotLead(voter),
                 context.tuning().electionTimeoutMillis() * 1_000_000L);
         TransfereeSelector selector = new TransfereeSelector(
                 members::otherVoters,
@@ -113,6 +113,7 @@ public final class LeaderTransfer {
                 peerDisks,
                 context.transport()::isConnected,
                 followers::keepsUp,
+                followers::isReady,
                 voter -> raft.acknowledgedIndex(raft.configuration().replicaOn(voter)));
         return new LeaderTransfer(
                 raft.configuration().desired().group(),

@@ -160,6 +160,11 @@ public final class FreshnessAnswers {
         return clock.isExact() ? OptionalLong.of(clock.micros()) : OptionalLong.empty();
     }
 
+    /** Whether this replica applies entries more than an election timeout after its leader has. */
+    public boolean isLagging() {
+        return freshness.stalenessNanos() - freshness.silenceNanos() > tuning.electionTimeoutMillis() * 1_000_000L;
+    }
+
     /** Whether this replica needs a new entry before it will apply the ones that it has. */
     public boolean isStalled() {
         return !batcher.isLeading() && configuration.voters().size() == 1 && watchdog.isStalled();

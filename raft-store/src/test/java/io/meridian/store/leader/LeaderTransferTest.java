@@ -65,6 +65,27 @@ final class LeaderTransferTest {
         }
     }
 
+    /** It would accept no write until it had applied its backlog. */
+    @Test
+    @Tag("long")
+    void thePreferredVoterLeadsOnlyOnceItHasAppliedItsLog() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.prefer("b");
+            cluster.startAll();
+            Await.until("the preferred voter leads", () -> leads(cluster, "b"));
+            cluster.lead("a");
+            Duration keptUp = Duration.ofMillis(8L * cluster.tuning().electionTimeoutMillis());
+
+            cluster.whileNotApplying("b", () -> {
+                var _ = TestClient.untilApplied(cluster::leader, new TestClient().batch("INCR n"));
+                assertThat(Await.holdsWithin(keptUp, () -> !leads(cluster, "a")))
+                        .isFalse();
+            });
+
+            Await.until("the preferred voter leads again", () -> leads(cluster, "b"));
+        }
+    }
+
     private static boolean leads(StoreCluster cluster, String node) {
         return cluster.running(node).replica().isLeader();
     }

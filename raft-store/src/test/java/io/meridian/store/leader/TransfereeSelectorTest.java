@@ -46,6 +46,7 @@ final class TransfereeSelectorTest {
                 peerDisks,
                 there::contains,
                 keepUp::contains,
+                _ -> true,
                 node -> node.equals("b") ? 9 : 10);
     }
 
