@@ -44,7 +44,7 @@ public final class LeaderTransfer {
     private final Supplier<Optional<TransfereeSelector.Transferee>> selector;
     private final Supplier<Optional<String>> best;
     private final Function<String, PeerId> replicas;
-    private final Predicate<String> isCaughtUp;
+    private final Predicate<TransfereeSelector.Transferee> isCaughtUp;
     private final Schedule schedule;
     // The reason for a transfer as of the last tick; empty if none was needed.
     private String reason = "";
@@ -70,7 +70,7 @@ public final class LeaderTransfer {
             Supplier<Optional<TransfereeSelector.Transferee>> selector,
             Supplier<Optional<String>> best,
             Function<String, PeerId> replicas,
-            Predicate<String> isCaughtUp,
+            Predicate<TransfereeSelector.Transferee> isCaughtUp,
             NodeClock nodeClock) {
         this.group = group;
         this.self = self;
@@ -99,7 +99,7 @@ public final class LeaderTransfer {
         HomeReturn home = new HomeReturn(
                 context.node(),
                 regions::areTogether,
-                voter -> followers.isCaughtUp(voter) && followers.isReady(voter) && !peerDisks.shouldNotLead(voter),
+                voter -> followers.isCaughtUp(voter) && !peerDisks.shouldNotLead(voter),
                 context.tuning().electionTimeoutMillis() * 1_000_000L);
         TransfereeSelector selector = new TransfereeSelector(
                 members::otherVoters,
@@ -113,7 +113,6 @@ public final class LeaderTransfer {
                 peerDisks,
                 context.transport()::isConnected,
                 followers::keepsUp,
-                followers::isReady,
                 voter -> raft.acknowledgedIndex(raft.configuration().replicaOn(voter)));
         return new LeaderTransfer(
                 raft.configuration().desired().group(),
@@ -125,7 +124,11 @@ public final class LeaderTransfer {
                 selector::select,
                 selector::best,
                 raft.configuration()::replicaOn,
-                followers::isCaughtUp,
+                // A leader that cannot accept writes itself does not wait for the other's applier.
+                next -> followers.isCaughtUp(next.node())
+                        && (followers.isReady(next.node())
+                                || next.isUrgent()
+                                || context.disk().isLow()),
                 context.clock());
     }
 
@@ -159,8 +162,7 @@ public final class LeaderTransfer {
             reason = now;
             schedule.reset();
         }
-        boolean keepsUp =
-                transferee.isPresent() && isCaughtUp.test(transferee.get().node());
+        boolean keepsUp = transferee.filter(isCaughtUp).isPresent();
         boolean isUrgent = transferee.isPresent() && transferee.get().isUrgent();
         long nowNanos = nodeClock.nanos();
         if (isUrgent ? schedule.isDueUrgently(keepsUp, nowNanos) : schedule.isDue(keepsUp, nowNanos)) {

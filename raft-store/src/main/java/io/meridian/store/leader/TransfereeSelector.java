@@ -19,7 +19,6 @@ final class TransfereeSelector {
     private final PeerDisks peerDisks;
     private final Predicate<String> isRunning;
     private final Predicate<String> keepsUp;
-    private final Predicate<String> isReady;
     private final ToLongFunction<String> acknowledged;
 
     /**
@@ -36,7 +35,6 @@ final class TransfereeSelector {
      * @param isRunning whether a node is running. Its voter may lag far behind, or not hear from this leader because
      *     the leader's disk hangs, and still follow the next one
      * @param keepsUp whether a node's voter keeps up; see {@link Followers}
-     * @param isReady whether a node has applied what it has acknowledged; see {@link Followers#isReady}
      * @param acknowledged the highest index that a node's replica is known to have; 0 for none
      */
     TransfereeSelector(
@@ -47,7 +45,6 @@ final class TransfereeSelector {
             PeerDisks peerDisks,
             Predicate<String> isRunning,
             Predicate<String> keepsUp,
-            Predicate<String> isReady,
             ToLongFunction<String> acknowledged) {
         this.others = others;
         this.preferred = preferred;
@@ -56,7 +53,6 @@ final class TransfereeSelector {
         this.peerDisks = peerDisks;
         this.isRunning = isRunning;
         this.keepsUp = keepsUp;
-        this.isReady = isReady;
         this.acknowledged = acknowledged;
     }
 
@@ -65,7 +61,7 @@ final class TransfereeSelector {
         if (!disk.isLow() && !disk.isHanging()) {
             return preferred
                     .get()
-                    .filter(node -> isReady.test(node) && !peerDisks.shouldNotLead(node))
+                    .filter(node -> !peerDisks.shouldNotLead(node))
                     .map(node -> new Transferee(node, "which is preferred", false));
         }
         return best().map(node -> disk.isHanging()
@@ -83,7 +79,6 @@ final class TransfereeSelector {
                 // A node that will soon be low on space is chosen only as a last resort.
                 .max(Comparator.<String, Boolean>comparing(node -> !peerDisks.shouldNotLead(node))
                         .thenComparing(node -> !isRemote.test(node))
-                        .thenComparing(isReady::test)
                         .thenComparingLong(acknowledged));
     }
 

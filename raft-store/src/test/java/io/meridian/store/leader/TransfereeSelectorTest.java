@@ -46,7 +46,6 @@ final class TransfereeSelectorTest {
                 peerDisks,
                 there::contains,
                 keepUp::contains,
-                _ -> true,
                 node -> node.equals("b") ? 9 : 10);
     }
 
