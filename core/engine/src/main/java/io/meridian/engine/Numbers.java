@@ -139,6 +139,10 @@ public final class Numbers {
 
     /** Parses a decimal double; overflow gives an infinity, and underflow gives 0. */
     public static OptionalDouble asSaturatedDouble(Bytes bytes) {
+        double common = shortDecimal(bytes);
+        if (!Double.isNaN(common)) {
+            return OptionalDouble.of(common);
+        }
         String text = latin(bytes);
         if (INFINITY.matcher(text).matches()) {
             return OptionalDouble.of(text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);

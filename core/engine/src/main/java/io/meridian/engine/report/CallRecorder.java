@@ -2,6 +2,7 @@
 package io.meridian.engine.report;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
@@ -12,9 +13,12 @@ import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Spec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the commands that one script calls, for a {@link ScriptReport}.
@@ -31,11 +35,13 @@ public final class CallRecorder implements Execution.Observer {
     private static final int ARG_BYTES = 16;
 
     private final ReportRequest request;
-    // A list is enough, because a script calls few distinct commands.
-    private final List<Tally> tallies = new ArrayList<>();
-    private final Set<ScriptReport.Key> keys = new TreeSet<>();
-    private final List<ScriptReport.Line> lines = new ArrayList<>();
-    private final List<Denial> denials = new ArrayList<>();
+    // A linked list, in the order of the first calls, is enough: a script calls few distinct commands.
+    private @Nullable Tally first;
+    private int tallies;
+    // Most reports have only counts, so these are allocated lazily.
+    private Set<ScriptReport.Key> keys = Set.of();
+    private List<ScriptReport.Line> lines = List.of();
+    private List<Denial> denials = List.of();
     private long keyBytes;
     private long lineBytes;
     private long omittedLines;
@@ -45,6 +51,9 @@ public final class CallRecorder implements Execution.Observer {
         long calls;
         long failed;
         long rejected;
+
+        @Nullable
+        Tally next;
 
         Tally(Spec command) {
             this.command = command;
@@ -79,6 +88,7 @@ public final class CallRecorder implements Execution.Observer {
             long bytes = line.byteCount() + (long) ARG_BYTES * line.count();
             if (lineBytes + bytes <= LINE_BYTES_MAX) {
                 lineBytes += bytes;
+                lines = lines.isEmpty() ? new ArrayList<>() : lines;
                 lines.add(new ScriptReport.Line(number, line.retained()));
             } else {
                 omittedLines++;
@@ -87,6 +97,7 @@ public final class CallRecorder implements Execution.Observer {
     }
 
     private void read(int number, Bytes key) {
+        keys = keys.isEmpty() ? new TreeSet<>() : keys;
         if (keyBytes <= KEY_BYTES_MAX && keys.add(new ScriptReport.Key(number, key.copy()))) {
             keyBytes += ARG_BYTES + key.length();
         }
@@ -101,34 +112,68 @@ public final class CallRecorder implements Execution.Observer {
     public void denied(Denial denial) {
         if (denials.size() < DENIALS_MAX) {
             Bytes what = denial.subject().slice(0, Math.min(denial.subject().length(), DENIED_NAME_BYTES_MAX));
+            denials = denials.isEmpty() ? new ArrayList<>() : denials;
             denials.add(new Denial(denial.reason(), denial.user(), what.copy()));
         }
     }
 
     private Tally tallyOf(Spec command) {
-        for (Tally tally : tallies) {
+        Tally last = null;
+        for (Tally tally = first; tally != null; tally = tally.next) {
             if (tally.command.id() == command.id()) {
                 return tally;
             }
+            last = tally;
         }
-        tallies.add(new Tally(command));
-        return tallies.getLast();
+        Tally added = new Tally(command);
+        if (last == null) {
+            first = added;
+        } else {
+            last.next = added;
+        }
+        tallies++;
+        return added;
     }
 
-    /** The report of all calls so far. */
-    public ScriptReport report(boolean isUncached) {
-        List<ScriptReport.Count> counts = new ArrayList<>(tallies.size());
-        for (Tally tally : tallies) {
-            counts.add(new ScriptReport.Count(tally.command.name(), tally.calls, tally.failed, tally.rejected));
-        }
+    /** Wraps the script's reply together with the report of its calls, which {@link ScriptReport#in} decodes. */
+    public Reply reportWith(Reply reply, boolean isUncached) {
         boolean hasAllKeys = keyBytes <= KEY_BYTES_MAX;
-        return new ScriptReport(
-                counts,
-                hasAllKeys ? List.copyOf(keys) : List.of(),
-                hasAllKeys,
-                lines,
-                omittedLines,
-                denials,
-                isUncached);
+        ByteWriter out = new ByteWriter(ARG_BYTES * (tallies + 1));
+        out.u8((hasAllKeys ? ScriptReport.ALL_KEYS : 0) | (isUncached ? ScriptReport.UNCACHED : 0));
+        out.varint(tallies);
+        for (Tally tally = first; tally != null; tally = tally.next) {
+            out.bytes(Bytes.of(tally.command.name()));
+            out.varint(tally.calls);
+            out.varint(tally.failed);
+            out.varint(tally.rejected);
+        }
+        write(out, hasAllKeys ? keys : Set.of(), CallRecorder::writeKey);
+        write(out, lines, CallRecorder::writeLine);
+        out.varint(omittedLines);
+        write(out, denials, CallRecorder::writeDenial);
+        return new Reply.Push(List.of(Reply.NIL_ARRAY, reply, new Reply.Bulk(out.toBytes())));
+    }
+
+    private static void writeKey(ByteWriter out, ScriptReport.Key key) {
+        out.u8(key.number());
+        out.bytes(key.key());
+    }
+
+    private static void writeLine(ByteWriter out, ScriptReport.Line line) {
+        out.u8(line.number());
+        write(out, line.args().bytesFrom(0), ByteWriter::bytes);
+    }
+
+    private static void writeDenial(ByteWriter out, Denial denial) {
+        out.bytes(Bytes.of(denial.reason().name()));
+        out.bytes(Bytes.of(denial.user()));
+        out.bytes(denial.subject());
+    }
+
+    private static <T> void write(ByteWriter out, Collection<T> items, BiConsumer<ByteWriter, T> writer) {
+        out.varint(items.size());
+        if (!items.isEmpty()) {
+            items.forEach(item -> writer.accept(out, item));
+        }
     }
 }

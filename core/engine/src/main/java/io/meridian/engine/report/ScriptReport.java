@@ -3,14 +3,12 @@ package io.meridian.engine.report;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
-import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Denial;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -35,8 +33,8 @@ public record ScriptReport(
         long omittedLines,
         List<Denial> denials,
         boolean isUncached) {
-    private static final int ALL_KEYS = 1;
-    private static final int UNCACHED = 2;
+    static final int ALL_KEYS = 1;
+    static final int UNCACHED = 2;
 
     /**
      * The call counts of one command.
@@ -56,33 +54,6 @@ public record ScriptReport(
 
     /** A command line, and the numbered database that it ran on. */
     public record Line(int number, Args args) {}
-
-    /** Wraps a script's reply together with this report. */
-    public Reply addedTo(Reply reply) {
-        ByteWriter out = new ByteWriter(64);
-        out.u8((hasAllKeys ? ALL_KEYS : 0) | (isUncached ? UNCACHED : 0));
-        write(out, counts, count -> {
-            out.bytes(Bytes.of(count.command));
-            out.varint(count.calls);
-            out.varint(count.failed);
-            out.varint(count.rejected);
-        });
-        write(out, keys, key -> {
-            out.u8(key.number);
-            out.bytes(key.key);
-        });
-        write(out, lines, line -> {
-            out.u8(line.number);
-            write(out, line.args.bytesFrom(0), out::bytes);
-        });
-        out.varint(omittedLines);
-        write(out, denials, denial -> {
-            out.bytes(Bytes.of(denial.reason().name()));
-            out.bytes(Bytes.of(denial.user()));
-            out.bytes(denial.subject());
-        });
-        return new Reply.Push(List.of(Reply.NIL_ARRAY, reply, new Reply.Bulk(out.toBytes())));
-    }
 
     /** The report in a script's reply; empty if the script did not run, or the reply is for a retry. */
     public static Optional<ScriptReport> in(Reply reply) {
@@ -129,11 +100,6 @@ public record ScriptReport(
         return reply instanceof Reply.Push push
                 && push.items().size() == 3
                 && push.items().getFirst() instanceof Reply.NilArray;
-    }
-
-    private static <T> void write(ByteWriter out, List<T> items, Consumer<T> writer) {
-        out.varint(items.size());
-        items.forEach(writer);
     }
 
     private static <T> List<T> read(ByteReader in, Function<ByteReader, T> reader) {

@@ -4,6 +4,7 @@ package io.meridian.engine.value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +124,22 @@ public final class SortedEntries {
 
     /** The number of leading entries that satisfy a predicate, which must be false for all later entries. */
     public int countWhile(Predicate<byte[]> test) {
+        int chunk = chunksWhile(test);
+        return chunk == count ? size : before(chunk) + countWhile(chunks[chunk], lengths[chunk], test);
+    }
+
+    /**
+     * The index of an array that is in this list. A scan of its chunk's references is cheaper than a binary search,
+     * which misses the CPU cache at each entry.
+     *
+     * @param isBefore whether an entry sorts before it
+     */
+    public int indexOf(byte[] entry, Predicate<byte[]> isBefore) {
+        int chunk = chunksWhile(isBefore);
+        return before(chunk) + Objects.checkIndex(Arrays.asList(chunks[chunk]).indexOf(entry), lengths[chunk]);
+    }
+
+    private int chunksWhile(Predicate<byte[]> test) {
         int low = 0;
         int high = count;
         while (low < high) {
@@ -133,7 +150,7 @@ public final class SortedEntries {
                 high = middle;
             }
         }
-        return low == count ? size : before(low) + countWhile(chunks[low], lengths[low], test);
+        return low;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.script.ScriptBudget;
+import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +20,31 @@ final class CompiledScripts {
     private static final long BYTES_MAX = 32L << 20;
 
     // In LRU order, least recently used first.
-    private final LinkedHashMap<Bytes, Script> scripts = new LinkedHashMap<>();
+    private final LinkedHashMap<Bytes, Cached> scripts = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
     // The most recently used script. Most clients run the same script repeatedly, and find it here without the lock.
-    private volatile @Nullable Script newest;
+    private volatile @Nullable Cached newest;
+
+    private static final class Cached {
+        final Script script;
+        // A database's own copy of the text, which has been compared. A job queue's scripts have tens of kilobytes.
+        volatile WeakReference<Bytes> compared = new WeakReference<>(null);
+
+        Cached(Script script) {
+            this.script = script;
+        }
+
+        boolean hasText(Bytes text, boolean isStored) {
+            if (compared.refersTo(text)) {
+                return true;
+            }
+            boolean isEqual = script.text().equals(text);
+            if (isEqual && isStored) {
+                compared = new WeakReference<>(text);
+            }
+            return isEqual;
+        }
+    }
 
     /**
      * Returns the compiled form of a script that is about to be run or loaded. Rejects the command if it does not
@@ -30,8 +52,9 @@ final class CompiledScripts {
      *
      * @param work is charged the compilation cost even on a cache hit, and rejects the command if the script work
      *     limit is exhausted
+     * @param isStored whether the text comes from a database's script cache, and so never changes
      */
-    Script of(ScriptBudget work, int groupLevel, Bytes digest, Bytes text) {
+    Script of(ScriptBudget work, int groupLevel, Bytes digest, Bytes text, boolean isStored) {
         if (groupLevel < FeatureLevels.LEVEL_2) {
             // Check before the lookup, because a group at a higher feature level may have cached the same text.
             work.checkNotSpent();
@@ -42,56 +65,49 @@ final class CompiledScripts {
                 throw rejected;
             }
         }
-        return of(work, digest, text, Script::compile);
+        return of(work, digest, text, isStored, Script::compile);
     }
 
     /** Like {@link #of}, for a function library. */
     Script ofLibrary(ScriptBudget work, Bytes digest, Bytes code) {
-        return of(work, digest, code, Script::compileLibrary);
+        return of(work, digest, code, false, Script::compileLibrary);
     }
 
-    private Script of(ScriptBudget work, Bytes digest, Bytes text, BiFunction<Bytes, Bytes, Script> compiler) {
+    private Script of(
+            ScriptBudget work, Bytes digest, Bytes text, boolean isStored, BiFunction<Bytes, Bytes, Script> compiler) {
         work.checkNotSpent();
-        Script known = lookUp(digest);
+        Cached known = lookUp(digest);
         // SHA-1 collisions can be crafted, and all replicas must run the same text.
-        if (known == null || !known.text().equals(text)) {
+        if (known == null || !known.hasText(text, isStored)) {
             try {
-                known = compiler.apply(digest.copy(), text.copy());
+                known = new Cached(compiler.apply(digest.copy(), text.copy()));
             } catch (CommandException rejected) {
                 work.chargeFailedCompile(text.length());
                 throw rejected;
             }
+            put(known);
         }
-        work.chargeCompile(known.digest(), known.steps());
-        put(known);
-        return known;
+        work.chargeCompile(known.script.digest(), known.script.steps());
+        return known.script;
     }
 
-    private @Nullable Script lookUp(Bytes digest) {
-        Script last = newest;
-        if (last != null && last.digest().equals(digest)) {
+    private @Nullable Cached lookUp(Bytes digest) {
+        Cached last = newest;
+        if (last != null && last.script.digest().equals(digest)) {
             return last;
         }
         synchronized (this) {
-            return scripts.get(digest);
+            newest = scripts.get(digest);
+            return newest;
         }
     }
 
-    // The most recent script is compared by identity on purpose.
-    @SuppressWarnings("ReferenceEquality")
-    private void put(Script script) {
-        if (script != newest) {
-            putAsNewest(script);
-        }
-    }
-
-    private synchronized void putAsNewest(Script script) {
-        Script before = scripts.remove(script.digest());
-        bytes += script.memoryBytes() - (before == null ? 0 : before.memoryBytes());
-        scripts.put(script.digest(), script);
+    private synchronized void put(Cached added) {
+        Cached before = scripts.put(added.script.digest(), added);
+        bytes += added.script.memoryBytes() - (before == null ? 0 : before.script.memoryBytes());
         while (bytes > BYTES_MAX && scripts.size() > 1) {
-            bytes -= scripts.pollFirstEntry().getValue().memoryBytes();
+            bytes -= scripts.pollFirstEntry().getValue().script.memoryBytes();
         }
-        newest = script;
+        newest = added;
     }
 }

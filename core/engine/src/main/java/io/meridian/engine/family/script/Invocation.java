@@ -86,7 +86,7 @@ record Invocation(Execution execution, Script script, Optional<Bytes> function, 
         CallRecorder calls = new CallRecorder(arguments.request().get());
         execution.observe(calls);
         Reply reply = run(arguments);
-        return calls.report(isUncached).addedTo(reply);
+        return calls.reportWith(reply, isUncached);
     }
 
     private Reply run(ScriptCommands.ScriptArgs arguments) {

@@ -47,7 +47,6 @@ import io.meridian.engine.report.ReportRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
@@ -220,11 +219,12 @@ public final class ScriptCommands {
 
     private static Invocation fromCache(Execution execution, Bytes digest) {
         Bytes text = execution.scripts().find(digest).orElseThrow(() -> new CommandException(NO_SCRIPT));
-        return Invocation.of(execution, compiled(execution, digest, text));
+        KeyspaceView keys = execution.keys();
+        return Invocation.of(execution, COMPILED.of(keys.scriptWork(), keys.featureLevel(), digest, text, true));
     }
 
     private static Script compiled(Execution execution, Bytes digest, Bytes text) {
-        return COMPILED.of(execution.keys().scriptWork(), execution.keys().featureLevel(), digest, text);
+        return COMPILED.of(execution.keys().scriptWork(), execution.keys().featureLevel(), digest, text, false);
     }
 
     /** Runs the work with exclusive use of a pooled host. */
@@ -252,7 +252,12 @@ public final class ScriptCommands {
         if (args.lengthAt(index) != Script.DIGEST_LENGTH) {
             throw new CommandException(NO_SCRIPT);
         }
-        return Bytes.of(args.textAt(index).toLowerCase(Locale.ROOT));
+        byte[] digest = args.bytesAt(index).toArray();
+        for (int i = 0; i < digest.length; i++) {
+            // Gives letters the case bit, without a branch that random digits would mispredict.
+            digest[i] = (byte) (digest[i] | ((digest[i] & 0x40) >> 1));
+        }
+        return Bytes.of(digest);
     }
 
     private static Procedure load(Args args) {

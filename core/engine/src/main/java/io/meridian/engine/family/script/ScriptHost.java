@@ -23,6 +23,7 @@ import io.meridian.lua.runtime.Lua;
 import io.meridian.lua.runtime.LuaError;
 import io.meridian.lua.runtime.LuaString;
 import io.meridian.lua.runtime.LuaTable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -294,7 +295,7 @@ final class ScriptHost {
                 case Double exact -> {
                     lua.budget().spendFormatting(exact);
                     // Adding 0.0 turns -0 into 0.
-                    args[i] = Bytes.of(Numbers.format(exact + 0.0)).toArray();
+                    args[i] = Numbers.format(exact + 0.0).getBytes(StandardCharsets.ISO_8859_1);
                 }
                 case null, default -> {
                     return NO_STRING;

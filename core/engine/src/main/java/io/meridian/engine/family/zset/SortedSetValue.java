@@ -150,6 +150,10 @@ public final class SortedSetValue implements Value {
 
     /** A member's rank; -1 if it is absent. */
     public int rank(Bytes member) {
+        if (table != null && order != null) {
+            int position = table.find(member);
+            return position < 0 ? -1 : rankOfStored(order, table.entryAt(position));
+        }
         double score = score(member);
         return Double.isNaN(score)
                 ? -1
@@ -255,7 +259,7 @@ public final class SortedSetValue implements Value {
         int position = table.find(member);
         byte[] entry = mayShare ? Scored.shared(member, score) : Scored.of(member, score);
         if (position >= 0) {
-            int rank = rankOf(order, table.entryAt(position));
+            int rank = rankOfStored(order, table.entryAt(position));
             order.remove(rank, rank + 1);
             table.replaceAt(position, entry);
         } else {
@@ -272,6 +276,10 @@ public final class SortedSetValue implements Value {
     /** The number of entries before this one, whether or not it is present. */
     private static int rankOf(SortedEntries order, byte[] entry) {
         return order.countWhile(other -> Scored.compare(other, entry) < 0);
+    }
+
+    private static int rankOfStored(SortedEntries order, byte[] entry) {
+        return order.indexOf(entry, other -> Scored.compare(other, entry) < 0);
     }
 
     /** Removes a member, and returns whether it was present. */
