@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.compare;
 
+import io.meridian.bench.application.Application;
 import io.meridian.bench.compare.measure.Recorder;
 import io.meridian.bench.compare.plan.Build;
 import io.meridian.bench.compare.plan.LargeLoads;
@@ -351,8 +352,8 @@ public final class CompareCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     "not found on the PATH: " + String.join(", ", missing)
-                            + "; on Debian: apt-get install redis-server redis-tools etcd-server wrk openssl gcc, and"
-                            + " build/fetch valkey"
+                            + "; on Debian: apt-get install redis-server redis-tools etcd-server wrk openssl gcc"
+                            + " nodejs npm, and build/fetch valkey"
                             + (missing.contains(Disk.COMPILER) ? "; the slow-fsync rows need a C compiler" : ""));
         }
     }
@@ -379,7 +380,10 @@ public final class CompareCommand implements Callable<Integer> {
                         && RedisPeer.ALL.stream().anyMatch(redis -> redis.peer() == key.peer()))) {
             programs.add(RedisTls.PROGRAM);
         }
-        if (wanted.stream().anyMatch(key -> key.load().disk() == Disk.SLOW_FSYNC)) {
+        if (wanted.stream().flatMap(key -> key.load().application().stream()).anyMatch(Application::isRecorded)) {
+            programs.add("node");
+        }
+        if (wanted.stream().anyMatch(key -> key.load().setup().disk() == Disk.SLOW_FSYNC)) {
             programs.add(Disk.COMPILER);
         }
         return programs;

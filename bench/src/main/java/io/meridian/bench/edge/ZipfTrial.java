@@ -4,6 +4,7 @@ package io.meridian.bench.edge;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
 import io.meridian.bench.load.Workers;
+import io.meridian.bench.load.Zipf;
 import io.meridian.bench.system.EdgeServer;
 import java.io.IOException;
 import java.time.Duration;

@@ -32,7 +32,7 @@ public final class MeridianRegion implements AutoCloseable {
     private static final String TOKEN = "token-of-the-benchmark";
     private static final String REMOTE = "afar";
     private static final int VOTERS = 3;
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /**
      * A single node runs commands that take many seconds; the delay for other clients must be measured, not cut off.
@@ -153,13 +153,26 @@ public final class MeridianRegion implements AutoCloseable {
      * Starts only the home region.
      *
      * @param environment additional variables for the nodes
+     * @param settings whole lines of YAML
      * @param hasCertificates whether clients may also use TLS; traffic between nodes stays in plain text
      */
     public static MeridianRegion start(
-            Path launcher, Path folder, String javaOpts, Map<String, String> environment, boolean hasCertificates)
+            Path launcher,
+            Path folder,
+            String javaOpts,
+            Map<String, String> environment,
+            String settings,
+            boolean hasCertificates)
             throws IOException, InterruptedException {
         MeridianRegion region = new MeridianRegion(
-                launcher, folder.toAbsolutePath(), javaOpts, newNodes(HOME, VOTERS), (_, _, port) -> port);
+                launcher,
+                folder.toAbsolutePath(),
+                javaOpts,
+                newNodes(HOME, VOTERS),
+                (_, _, port) -> port,
+                1,
+                "",
+                _ -> settings);
         region.environment.putAll(environment);
         return start(region, hasCertificates);
     }

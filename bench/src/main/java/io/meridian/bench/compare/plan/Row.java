@@ -19,6 +19,17 @@ import java.util.stream.Stream;
 
 /** The rows of the table, each with its performance claims. */
 public enum Row {
+    LIMITER("limiter", "a rate limiter script", Claim.againstReplicas(Load.LIMITER, 0.4, 1.0)),
+    RATELIMIT("ratelimit", "`@upstash/ratelimit` over RESP", Claim.againstReplicas(Load.SLIDING_WINDOW, 0.4, 1.0)),
+    RATELIMIT_REST(
+            "ratelimit-rest",
+            "`@upstash/ratelimit` over REST (Valkey: RESP)",
+            Claim.atLeast(
+                    Load.SLIDING_WINDOW_REST.of(MERIDIAN), Load.SLIDING_WINDOW.of(Peer.VALKEY_REPLICATED), 0.3, 0.8)),
+    SESSIONS("sessions", "a session store, page views", Claim.againstReplicas(Load.SESSIONS, 0.4, 1.0)),
+    LEADERBOARD("leaderboard", "a leaderboard, `ZINCRBY`", Claim.againstReplicas(Load.LEADERBOARD, 0.4, 1.0)),
+    BULLMQ("bullmq", "BullMQ, jobs", Claim.againstReplicas(Load.BULLMQ, 0.4, 1.0)),
+    CACHE("cache", "a cache under eviction, lookups", Claim.againstReplicas(Load.CACHE, 0.4, 1.0)),
     GET("get", "GET (`eventual`), 50 connections", Claim.againstRedis(Load.GET, 0.8, 1.2)),
     GET_P16(
             "get-p16",
@@ -205,6 +216,8 @@ public enum Row {
                     HUGE_KEYS,
                     HUGE_SUNIONSTORE,
                     HUGE_SPOP),
+            "applications",
+            List.copyOf(EnumSet.range(LIMITER, CACHE)),
             "tail",
             List.copyOf(EnumSet.range(TAIL_1M_P99, RESIDENT_10M)),
             "cold-start",

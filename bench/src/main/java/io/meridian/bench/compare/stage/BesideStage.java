@@ -8,7 +8,7 @@ import io.meridian.bench.compare.plan.Build;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
-import io.meridian.bench.system.Disk;
+import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,11 +28,11 @@ final class BesideStage implements Stage {
 
     private final Plan plan;
     private final List<Build> builds;
-    private final Disk disk;
+    private final ServerSetup setup;
     private int starts;
 
-    BesideStage(Plan plan, Build earlier, Disk disk) {
-        this.disk = disk;
+    BesideStage(Plan plan, Build earlier, ServerSetup setup) {
+        this.setup = setup;
         this.plan = plan;
         this.builds = List.of(plan.build(), earlier);
     }
@@ -49,12 +49,12 @@ final class BesideStage implements Stage {
 
     @Override
     public String name() {
-        return disk.stageName("meridian-beside");
+        return setup.stageName("meridian-beside");
     }
 
     @Override
     public Set<FigureKey> offers() {
-        return RegionTrials.loads(disk).stream()
+        return RegionTrials.loads(setup).stream()
                 .flatMap(load -> builds.stream().map(build -> load.of(build.peer())))
                 .collect(Collectors.toSet());
     }
@@ -66,7 +66,7 @@ final class BesideStage implements Stage {
         try (MeridianRegion first = start(order.getFirst(), folder);
                 MeridianRegion second = start(order.getLast(), folder)) {
             List<Side> sides = List.of(side(order.getFirst(), first, folder), side(order.getLast(), second, folder));
-            for (Load load : RegionTrials.loads(disk)) {
+            for (Load load : RegionTrials.loads(setup)) {
                 if (recorder.wants(load.of(plan.build().peer()))) {
                     measure(recorder, load, sides);
                 }
@@ -79,7 +79,7 @@ final class BesideStage implements Stage {
     }
 
     private MeridianRegion start(Build build, Path folder) throws IOException, InterruptedException {
-        return RegionTrials.startRegion(plan, build, disk, folder.resolve(build.folder("meridian")));
+        return RegionTrials.startRegion(plan, build, setup, folder.resolve(build.folder("meridian")));
     }
 
     private Side side(Build build, MeridianRegion region, Path folder) throws IOException, InterruptedException {

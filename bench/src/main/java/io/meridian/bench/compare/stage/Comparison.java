@@ -5,8 +5,8 @@ import io.meridian.bench.compare.measure.Recorder;
 import io.meridian.bench.compare.plan.Build;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
+import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.machine.NoisyMachineException;
-import io.meridian.bench.system.Disk;
 import io.meridian.bench.system.Folders;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
@@ -43,16 +43,16 @@ public final class Comparison {
 
     private static List<Stage> peerStages(Plan plan) {
         List<Stage> stages = new ArrayList<>();
-        for (Disk disk : Disk.values()) {
+        for (ServerSetup setup : ServerSetup.values()) {
             List<LoadStage> systems = new ArrayList<>();
-            systems.add(new MeridianStage(plan, disk));
-            RedisPeer.ALL.forEach(redis -> systems.add(new RedisStage(plan, redis, disk)));
-            if (disk == Disk.ACTUAL) {
+            systems.add(new MeridianStage(plan, setup));
+            RedisPeer.ALL.forEach(redis -> systems.add(new RedisStage(plan, redis, setup)));
+            if (setup == ServerSetup.DEFAULT) {
                 systems.add(new EtcdStage(plan));
             }
             stages.addAll(
                     plan.isInTurns()
-                            ? List.of(new InterleavedStage(disk.stageName("in-turns"), plan, systems))
+                            ? List.of(new InterleavedStage(setup.stageName("in-turns"), plan, systems))
                             : systems);
         }
         stages.add(new ColdStartStage(plan, plan.build()));
@@ -72,8 +72,9 @@ public final class Comparison {
     /** The stages for two builds: concurrent for loads that can take turns, back to back for the others. */
     private static List<Stage> earlierBuildStages(Plan plan, Build earlier) {
         return List.of(
-                new BesideStage(plan, earlier, Disk.ACTUAL),
-                new BesideStage(plan, earlier, Disk.SLOW_FSYNC),
+                new BesideStage(plan, earlier, ServerSetup.DEFAULT),
+                new BesideStage(plan, earlier, ServerSetup.SLOW_FSYNC),
+                new BesideStage(plan, earlier, ServerSetup.EVICTING),
                 new ColdStartStage(plan, plan.build()),
                 new ColdStartStage(plan, earlier),
                 new LearnerStage(plan, plan.build()),

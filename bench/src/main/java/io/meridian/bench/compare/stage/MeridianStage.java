@@ -7,7 +7,7 @@ import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
-import io.meridian.bench.system.Disk;
+import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,26 +18,26 @@ import java.util.stream.Collectors;
 /** One Meridian region under the same loads as Redis and etcd. */
 final class MeridianStage extends LoadStage {
 
-    private final Disk disk;
+    private final ServerSetup setup;
 
-    MeridianStage(Plan plan, Disk disk) {
+    MeridianStage(Plan plan, ServerSetup setup) {
         super(plan);
-        this.disk = disk;
+        this.setup = setup;
     }
 
     @Override
     public String name() {
-        return disk.stageName("meridian");
+        return setup.stageName("meridian");
     }
 
     @Override
     public Set<FigureKey> offers() {
-        return RegionTrials.loads(disk).stream().map(load -> load.of(MERIDIAN)).collect(Collectors.toSet());
+        return RegionTrials.loads(setup).stream().map(load -> load.of(MERIDIAN)).collect(Collectors.toSet());
     }
 
     @Override
     Running start(Path folder) throws IOException, InterruptedException {
-        MeridianRegion region = RegionTrials.startRegion(plan, plan.build(), disk, folder);
+        MeridianRegion region = RegionTrials.startRegion(plan, plan.build(), setup, folder);
         try {
             return new Region(
                     region,

@@ -2,17 +2,18 @@
 package io.meridian.bench.compare.stage;
 
 import io.meridian.bench.client.Target;
+import io.meridian.bench.compare.measure.ApplicationTrial;
 import io.meridian.bench.compare.measure.BenchmarkTrial;
 import io.meridian.bench.compare.measure.Fastest;
 import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
-import io.meridian.bench.compare.workload.Request;
+import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.compare.workload.Workload;
+import io.meridian.bench.load.Framing;
 import io.meridian.bench.load.RespLoad;
 import io.meridian.bench.load.Result;
-import io.meridian.bench.system.Disk;
 import io.meridian.bench.system.RedisReplicaSet;
 import io.meridian.bench.system.RedisTls;
 import java.io.IOException;
@@ -24,27 +25,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Redis or Valkey under the redis-benchmark loads.
+ * Redis or Valkey under the loads that use RESP.
  *
  * <p>One server is started for each alternative option list. Each load is measured with its fastest combination of
  * server and generator thread count.
  */
 final class RedisStage extends LoadStage {
-    /** The redis-benchmark loads that Redis also supports. */
+    /** The loads that Redis also supports. */
     private static final List<Load> LOADS = Arrays.stream(Load.values())
             .filter(load ->
-                    load.request().filter(request -> !request.isLinearizable()).isPresent())
+                    load.request().filter(request -> !request.isLinearizable()).isPresent()
+                            || load.application()
+                                    .filter(each -> each.framing() == Framing.RESP)
+                                    .isPresent())
             .toList();
 
     private final RedisPeer redis;
-    private final Disk disk;
+    private final ServerSetup setup;
 
-    RedisStage(Plan plan, RedisPeer redis, Disk disk) {
+    RedisStage(Plan plan, RedisPeer redis, ServerSetup setup) {
         super(plan);
-        this.disk = disk;
+        this.setup = setup;
         this.redis = redis;
     }
 
@@ -93,26 +96,26 @@ final class RedisStage extends LoadStage {
 
     @Override
     public String name() {
-        return disk.stageName(redis.folder(redis.appendFsync() + (redis.replicas() == 0 ? "" : "-replicated")));
+        return setup.stageName(redis.folder(redis.appendFsync() + (redis.replicas() == 0 ? "" : "-replicated")));
     }
 
     @Override
     public Set<FigureKey> offers() {
         return LOADS.stream()
-                .filter(load -> load.disk() == disk)
+                .filter(load -> load.setup() == setup)
                 .map(load -> load.of(redis.peer()))
                 .collect(Collectors.toSet());
     }
 
     @Override
     Running start(Path folder) throws IOException, InterruptedException {
-        Map<String, String> environment = disk.prepare(folder);
+        Map<String, String> environment = setup.disk().prepare(folder);
         Servers running = new Servers(new ArrayList<>(), plan);
         try {
             for (List<String> choice : redis.options()) {
                 Server server = start(folder.resolve("server-" + running.servers.size()), choice, environment);
                 running.servers.add(server);
-                disk.verify(folder, server.target, server.processes.pids());
+                setup.disk().verify(folder, server.target, server.processes.pids());
                 RespLoad.fill(server.target, Workload.CLIENTS, Workload.KEYS, Workload.VALUE_BYTES);
                 server.processes.pause();
             }
@@ -125,13 +128,14 @@ final class RedisStage extends LoadStage {
 
     private Server start(Path folder, List<String> choice, Map<String, String> environment)
             throws IOException, InterruptedException {
+        List<String> options = new ArrayList<>(choice);
+        options.addAll(setup.redisOptions());
         if (!plan.wanted().contains(Load.GET_TLS.of(redis.peer()))) {
-            RedisReplicaSet processes = redis.startWithReplicas(folder, choice, environment);
+            RedisReplicaSet processes = redis.startWithReplicas(folder, options, environment);
             return new Server(processes, processes.target(), choice);
         }
         RedisTls tls = RedisTls.create(folder);
-        List<String> options =
-                Stream.concat(choice.stream(), tls.options().stream()).toList();
+        options.addAll(tls.options());
         RedisReplicaSet processes = redis.startWithReplicas(folder, options, environment);
         return new Server(processes, processes.target().withTlsPort(tls.port()), choice);
     }
@@ -149,14 +153,20 @@ final class RedisStage extends LoadStage {
 
         @Override
         public Trial of(Load load) {
-            Request request = load.redisRequest().orElseThrow();
+
             List<Trial> candidates = new ArrayList<>();
             for (Server server : servers) {
-                for (Trial trial : BenchmarkTrial.candidates(server.target, request, plan, load.isOverTls())) {
+                for (Trial trial : trials(load, server.target)) {
                     candidates.add(new PausingTrial(server.processes, server.options, trial));
                 }
             }
             return new Fastest(candidates);
+        }
+
+        private List<? extends Trial> trials(Load load, Target target) {
+            return load.application().isPresent()
+                    ? List.of(new ApplicationTrial(load.application().get(), target, target))
+                    : BenchmarkTrial.candidates(target, load.redisRequest().orElseThrow(), plan, load.isOverTls());
         }
 
         @Override

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.compare.stage;
 
+import io.meridian.bench.application.Application;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
+import io.meridian.bench.compare.measure.ApplicationTrial;
 import io.meridian.bench.compare.measure.BenchmarkTrial;
 import io.meridian.bench.compare.measure.Fastest;
 import io.meridian.bench.compare.measure.LabelledTrial;
@@ -11,8 +13,10 @@ import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Build;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.Load;
+import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.compare.workload.Workload;
 import io.meridian.bench.load.BlockedPop;
+import io.meridian.bench.load.Framing;
 import io.meridian.bench.load.Payloads;
 import io.meridian.bench.load.RespLoad;
 import io.meridian.bench.load.RespLoad.KeyOrder;
@@ -21,7 +25,6 @@ import io.meridian.bench.load.Result;
 import io.meridian.bench.load.SequentialWriter;
 import io.meridian.bench.load.StopCondition;
 import io.meridian.bench.load.Wrk;
-import io.meridian.bench.system.Disk;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,6 +71,8 @@ final class RegionTrials {
                             load,
                             (leader, _, plan) -> new Fastest(BenchmarkTrial.candidates(
                                     request.at(leader.target()), request, plan, load.isOverTls()))));
+            load.application()
+                    .ifPresent(application -> factories.put(load, (leader, _, _) -> replay(application, leader)));
         }
         factories.put(Load.SET_PIPELINED_OWN, (leader, _, _) -> pipeline(leader, List.of(Verb.SET)));
         factories.put(Load.MIXED_PIPELINED, (leader, _, _) -> pipeline(leader, List.of(Verb.SET, Verb.GET)));
@@ -82,22 +87,23 @@ final class RegionTrials {
         return factories;
     }
 
-    /** All loads that run on a region with this disk, in order. */
-    static List<Load> loads(Disk disk) {
-        return FACTORIES.keySet().stream().filter(load -> load.disk() == disk).toList();
+    /** All loads that run on a region with this setup, in order. */
+    static List<Load> loads(ServerSetup setup) {
+        return FACTORIES.keySet().stream().filter(load -> load.setup() == setup).toList();
     }
 
-    /** Starts a region for the plan's loads on this disk; leaves no process running on failure. */
-    static MeridianRegion startRegion(Plan plan, Build build, Disk disk, Path folder)
+    /** Starts a region for the plan's loads with this setup; leaves no process running on failure. */
+    static MeridianRegion startRegion(Plan plan, Build build, ServerSetup setup, Path folder)
             throws IOException, InterruptedException {
         MeridianRegion region = MeridianRegion.start(
                 build.launcher(),
                 folder,
                 plan.javaOpts(),
-                disk.prepare(folder),
-                disk == Disk.ACTUAL && plan.needsCertificates());
+                setup.disk().prepare(folder),
+                setup.settings(),
+                setup == ServerSetup.DEFAULT && plan.needsCertificates());
         try {
-            disk.verify(folder, region.leader().target(), region.pids());
+            setup.disk().verify(folder, region.leader().target(), region.pids());
             return region;
         } catch (IOException | InterruptedException | RuntimeException e) {
             region.close();
@@ -117,6 +123,11 @@ final class RegionTrials {
             throw new IllegalArgumentException(load.title() + " is not supported on a region");
         }
         return factory.on(leader, folder, plan);
+    }
+
+    private static Trial replay(Application application, MeridianRegion.Node leader) {
+        Target loaded = application.framing() == Framing.HTTP ? Target.open(leader.restPort()) : leader.target();
+        return new ApplicationTrial(application, leader.target(), loaded);
     }
 
     private static Trial pipeline(MeridianRegion.Node leader, List<Verb> verbs) {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.compare.workload;
 
+import io.meridian.bench.application.Application;
 import io.meridian.bench.load.Payloads;
 import io.meridian.bench.load.Result;
-import io.meridian.bench.system.Disk;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The loads and properties that can be measured. */
@@ -18,6 +19,13 @@ public enum Load {
     SET_SLOW_FSYNC("SET, 50 connections, slow fsync", Requests.SET),
     SET_PIPELINED_SLOW_FSYNC("SET, pipeline 16, slow fsync", Requests.SET.pipelined()),
     SET_SINGLE_SLOW_FSYNC("SET, 1 connection, slow fsync", Requests.SET.withConnections(1)),
+    LIMITER("rate limiter script, 50 connections", ScriptRequests.fixedWindow()),
+    SLIDING_WINDOW("sliding window over RESP, 50 connections", Unit.PER_SECOND),
+    SLIDING_WINDOW_REST("sliding window over REST, 50 connections", Unit.PER_SECOND),
+    SESSIONS("page views with a session, 50 connections", Unit.PER_SECOND),
+    LEADERBOARD("ZINCRBY, 50 connections", TypeRequests.leaderboard()),
+    BULLMQ("BullMQ jobs, 50 connections", Unit.PER_SECOND),
+    CACHE("cache lookups under eviction, 50 connections", Unit.PER_SECOND),
     SET_PIPELINED_OWN("SET, pipeline 16, own generator", Unit.PER_SECOND),
     MIXED_PIPELINED("alternating SET and GET, pipeline 16, own generator", Unit.PER_SECOND),
     SET_ALONE("SET or put, one at a time, p50", Unit.MILLIS),
@@ -141,12 +149,19 @@ public enum Load {
         return this == SET_FIRST || this == SET_TENTH_SECOND || this == SET_WARM;
     }
 
-    /** The disk of the servers under this load. */
-    public Disk disk() {
+    public ServerSetup setup() {
         return switch (this) {
-            case SET_SLOW_FSYNC, SET_PIPELINED_SLOW_FSYNC, SET_SINGLE_SLOW_FSYNC -> Disk.SLOW_FSYNC;
-            default -> Disk.ACTUAL;
+            case SET_SLOW_FSYNC, SET_PIPELINED_SLOW_FSYNC, SET_SINGLE_SLOW_FSYNC -> ServerSetup.SLOW_FSYNC;
+            case CACHE -> ServerSetup.EVICTING;
+            default -> ServerSetup.DEFAULT;
         };
+    }
+
+    /** The application whose requests this load replays, if any. */
+    public Optional<Application> application() {
+        return Stream.of(Application.values())
+                .filter(each -> each.name().equals(name()))
+                .findFirst();
     }
 
     /** Whether wrk generates this load, over HTTP. */

@@ -4,6 +4,7 @@ package io.meridian.bench.compare.workload;
 import static io.meridian.bench.compare.workload.Request.ANY;
 
 import io.meridian.bench.compare.workload.Fixture.Elements;
+import io.meridian.bench.load.Payloads;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -68,6 +69,16 @@ final class TypeRequests {
 
     static Request zadd() {
         return write("ZADD", "myzset", ANY, ELEMENT + ANY);
+    }
+
+    /** Adds a point for a random player, without a pipeline. */
+    static Request leaderboard() {
+        Elements players = new Elements(
+                "leaderboard",
+                "ZCARD",
+                "ZADD",
+                i -> List.of(Long.toString(i % 1_000), Payloads.key(i % Workload.KEYS)));
+        return Request.write("ZINCRBY", players.key(), "1", "key:" + ANY).withFixture(players.atLeast(Workload.KEYS));
     }
 
     static Request zpopmin() {

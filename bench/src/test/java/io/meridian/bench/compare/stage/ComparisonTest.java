@@ -14,10 +14,10 @@ import io.meridian.bench.compare.plan.Row;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
 import io.meridian.bench.compare.workload.Peer;
+import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.machine.NoisyMachineException;
 import io.meridian.bench.machine.QuietRule;
 import io.meridian.bench.machine.Usage;
-import io.meridian.bench.system.Disk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -175,7 +175,7 @@ class ComparisonTest {
         Plan plan = PlanTest.plan(List.of(Row.SET));
 
         assertThat(RedisPeer.ALL)
-                .extracting(redis -> new RedisStage(plan, redis, Disk.ACTUAL).name())
+                .extracting(redis -> new RedisStage(plan, redis, ServerSetup.DEFAULT).name())
                 .doesNotHaveDuplicates();
     }
 }

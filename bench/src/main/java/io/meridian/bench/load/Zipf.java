@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.bench.edge;
+package io.meridian.bench.load;
 
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /** Draws ranks from a Zipf distribution; 0 is the most frequent. Thread-safe. */
-final class Zipf {
+public final class Zipf {
     /** The default of the YCSB benchmark. */
     private static final double EXPONENT = 0.99;
 
     private final double[] cumulativeWeights;
 
-    Zipf(int ranks) {
+    public Zipf(int ranks) {
         cumulativeWeights = new double[ranks];
         double sum = 0;
         for (int rank = 0; rank < ranks; rank++) {
@@ -20,7 +20,7 @@ final class Zipf {
         }
     }
 
-    int draw(RandomGenerator random) {
+    public int draw(RandomGenerator random) {
         double point = random.nextDouble(cumulativeWeights[cumulativeWeights.length - 1]);
         int found = Arrays.binarySearch(cumulativeWeights, point);
         return found >= 0 ? found : -found - 1;

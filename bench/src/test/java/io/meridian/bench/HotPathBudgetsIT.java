@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.bench.application.Application;
+import io.meridian.bench.client.ReplyCounter;
+import io.meridian.bench.client.RespClient;
+import io.meridian.bench.client.Target;
+import io.meridian.bench.compare.workload.Load;
+import io.meridian.bench.compare.workload.Request;
+import io.meridian.bench.compare.workload.Workload;
+import io.meridian.bench.load.ClosedLoop;
+import io.meridian.bench.load.Framing;
+import io.meridian.bench.load.RespLoad;
+import io.meridian.bench.system.MeridianRegion;
+import io.meridian.testkit.Prerequisites;
+import io.meridian.testkit.Program;
+import io.meridian.testkit.SourceTree;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Limits what a request may cost three voters together, in counts instead of time. This test prints its figures.
+ * Raise a budget only for a cost that is worth it.
+ *
+ * <p>The nodes run without C2, whose escape analysis would make allocation depend on what has been compiled. What idle
+ * nodes use in the same time is subtracted. Warm-up only adds to a count, so the lowest of several attempts decides.
+ */
+@EnabledOnOs(OS.LINUX)
+class HotPathBudgetsIT {
+    private static final int ATTEMPTS_MAX = 30;
+    private static final int PIPELINE = 200;
+    private static final int ROUND_TRIPS = 100;
+    private static final Duration IDLE_SAMPLE = Duration.ofMillis(200);
+
+    private static final List<NodeCounts> NODES = new ArrayList<>();
+
+    @TempDir
+    static Path folder;
+
+    private static MeridianRegion region;
+
+    /** Sends requests, and returns their number. */
+    private interface Requests {
+        long send() throws IOException;
+    }
+
+    /** Reads counters that only grow, by name. */
+    private interface Meter {
+        Map<String, Long> read() throws IOException;
+
+        default long since(Map<String, Long> before) throws IOException {
+            return read().entrySet().stream()
+                    .mapToLong(now -> now.getValue() - before.getOrDefault(now.getKey(), 0L))
+                    .sum();
+        }
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        Path launcher = Prerequisites.found(
+                Optional.of(SourceTree.LAUNCHER).filter(Files::exists), "no distribution in server/target");
+        region = MeridianRegion.start(
+                launcher, folder, "-Xmx512m -XX:TieredStopAtLevel=1 -Djava.rmi.server.hostname=" + Target.HOST, false);
+        for (long pid : region.pids()) {
+            NODES.add(new NodeCounts(pid));
+        }
+        RespLoad.fill(region.leader().target(), 1, PIPELINE, Workload.VALUE_BYTES);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try (MeridianRegion _ = region) {
+            for (NodeCounts node : NODES) {
+                node.close();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, 500", "SET, 4100", "LIMITER, 17000", "LEADERBOARD, 4000"})
+    void bytesAllocatedForAPipelinedCommand(Load load, int budget) throws Exception {
+        try (RespClient client = connect()) {
+            assertWithin(budget, load + ", bytes", HotPathBudgetsIT::bytes, pipelines(client, load, PIPELINE));
+        }
+    }
+
+    /** With one client, this includes the fixed cost of a log entry for each write. */
+    @ParameterizedTest
+    @CsvSource({"SLIDING_WINDOW, 66000", "SLIDING_WINDOW_REST, 80000", "BULLMQ, 280000"})
+    void bytesAllocatedForAnOperation(Application application, int budget) throws Exception {
+        var _ = Program.requireNode(SourceTree.ROOT.resolve("integration-tests/src/test/js"));
+        MeridianRegion.Node leader = region.leader();
+        Target loaded = application.framing() == Framing.HTTP ? Target.open(leader.restPort()) : leader.target();
+        List<ClosedLoop.Operations> client = application.prepare(leader.target(), 1);
+
+        assertWithin(
+                budget,
+                application + ", bytes",
+                HotPathBudgetsIT::bytes,
+                () -> ClosedLoop.run(loaded, application.framing(), client, Duration.ofMillis(500))
+                        .requests());
+    }
+
+    /** A read stays on its event loop, which waits once for each request. */
+    @ParameterizedTest
+    @CsvSource({"GET, 1.5", "SET, 34"})
+    void threadWaitsForASingleCommand(Load load, double budget) throws Exception {
+        try (RespClient client = connect()) {
+            assertWithin(budget, load + ", waits", HotPathBudgetsIT::waits, pipelines(client, load, 1));
+        }
+    }
+
+    private static RespClient connect() throws Exception {
+        return RespClient.open(region.leader().target(), Duration.ofSeconds(30));
+    }
+
+    private static Requests pipelines(RespClient client, Load load, int length) throws IOException {
+        Request request = load.request().orElseThrow();
+        request.fixture().prepare(client, length);
+        ByteArrayOutputStream commands = new ByteArrayOutputStream();
+        for (int i = 0; i < length; i++) {
+            String digits = "%012d".formatted(i);
+            commands.writeBytes(ReplyCounter.encode(request.args().stream()
+                    .map(arg -> arg.replace("__rand_int__", digits))
+                    .toArray(String[]::new)));
+        }
+        int roundTrips = request.isWrite() ? ROUND_TRIPS / (length == 1 ? 1 : 5) : 10 * ROUND_TRIPS;
+        return () -> {
+            for (int i = 0; i < roundTrips; i++) {
+                client.send(commands.toByteArray(), commands.size());
+                for (int reply = 0; reply < length; reply++) {
+                    client.skip(load.title());
+                }
+            }
+            return (long) roundTrips * length;
+        };
+    }
+
+    private static void assertWithin(double budget, String name, Meter meter, Requests requests) throws Exception {
+        double idlePerNano = Math.min(idlePerNano(meter), idlePerNano(meter));
+        double lowest = Double.MAX_VALUE;
+        for (int attempt = 0; attempt < ATTEMPTS_MAX && lowest > budget; attempt++) {
+            long started = System.nanoTime();
+            Map<String, Long> before = meter.read();
+            long count = requests.send();
+            long used = meter.since(before);
+            assertThat(used).as(name).isPositive();
+            lowest = Math.min(lowest, (used - idlePerNano * (System.nanoTime() - started)) / count);
+        }
+        System.out.printf(Locale.ROOT, "%s per request: %.1f of %.1f%n", name, lowest, budget);
+        assertThat(lowest).as(name + " per request").isLessThanOrEqualTo(budget);
+    }
+
+    private static double idlePerNano(Meter meter) throws Exception {
+        long started = System.nanoTime();
+        Map<String, Long> before = meter.read();
+        Thread.sleep(IDLE_SAMPLE);
+        return (double) meter.since(before) / (System.nanoTime() - started);
+    }
+
+    private static Map<String, Long> bytes() {
+        return Map.of(
+                "all", NODES.stream().mapToLong(NodeCounts::allocatedBytes).sum());
+    }
+
+    private static Map<String, Long> waits() throws IOException {
+        Map<String, Long> all = new HashMap<>();
+        for (NodeCounts node : NODES) {
+            all.putAll(node.waits());
+        }
+        return all;
+    }
+}
