@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import io.meridian.engine.Bytes;
+import io.meridian.engine.family.script.ScriptCommands;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.demo.DemoCluster.Member;
 import io.meridian.store.Replica;
@@ -18,8 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Runs a typical workload on a demo cluster while the JVM records an AOT cache for faster starts (JEP 483, 514).
  *
- * <p>Clients connect to leaders, followers and learners, and use single commands, pipelines, every consistency level
- * and REST; one probe calls an admin port. At the end the database sleeps and wakes.
+ * <p>Clients connect to leaders, followers and learners, and use single commands, scripts, pipelines, every consistency
+ * level and REST; one probe calls an admin port. At the end the database sleeps and wakes.
  */
 public final class TrainingRun {
     private static final List<String> LEVELS = List.of("eventual", "session", "linearizable");
@@ -30,6 +32,18 @@ public final class TrainingRun {
     private static final int KEYS = 30_000;
     private static final int WAKES = 3;
     private static final String VALUE = "v".repeat(100);
+
+    /** Uses what the scripts of rate limiters and job queues do. */
+    private static final String SCRIPT = """
+        #!lua flags=allow-key-locking
+        local used = redis.call('INCRBY', KEYS[1], tonumber(ARGV[1]))
+        if used == 1 then
+          redis.call('PEXPIRE', KEYS[1], math.floor(ARGV[2] / 2))
+        end
+        local job = cmsgpack.unpack(cmsgpack.pack({name = 'job:' .. used}))
+        redis.call('XADD', KEYS[2], 'MAXLEN', '~', 100, '*', 'job', cjson.encode(job))
+        return {used, redis.call('PTTL', KEYS[1])}
+        """;
 
     private final DemoCluster cluster;
     private final int seconds;
@@ -123,6 +137,8 @@ public final class TrainingRun {
     private void commands(InetSocketAddress address, String level) throws IOException {
         try (DemoClient client = new DemoClient(address)) {
             client.call("MERIDIAN", "CONSISTENCY", level);
+            client.call("SCRIPT", "LOAD", SCRIPT);
+            String digest = ScriptCommands.digestOf(Bytes.of(SCRIPT)).toString();
             while (hasTimeLeft()) {
                 String key = key();
                 client.call("SET", key, VALUE);
@@ -134,6 +150,10 @@ public final class TrainingRun {
                 client.call("LPUSH", "list:" + key, VALUE);
                 client.call("LTRIM", "list:" + key, "0", "9");
                 client.call("LRANGE", "list:" + key, "0", "-1");
+                client.call("EXPIRE", key, "100");
+                client.call("ZINCRBY", "scores", "1", key);
+                client.call("ZRANGE", "scores", "0", "9", "REV", "WITHSCORES");
+                client.call("EVALSHA", digest, "2", "limit:" + key, "events", "1", "2000");
                 client.call("MGET", key(), key(), key());
                 client.call("DEL", "count:" + key());
                 client.call("MULTI");
