@@ -828,8 +828,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return freshnessAnswers;
     }
 
-    Followers followers() {
-        return followers;
+    /** Records that a node applies entries promptly. A cold one may take over only from a leader that is cold too. */
+    void onFollowerReady(String node, boolean isCold) {
+        if (!isCold || !context.isWarm().getAsBoolean()) {
+            followers.onReady(node, context.clock().nanos());
+        }
     }
 
     DigestCoordinator digestCoordinator() {

@@ -5,6 +5,7 @@ import io.meridian.proto.ExpiredDatabases;
 import io.meridian.proto.FreshnessAnswer;
 import io.meridian.proto.FreshnessQuestion;
 import io.meridian.proto.GroupFreshness;
+import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.eviction.PeerMemory;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.peer.PeerChannels;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Probes the leaders for their applied indexes: on every tick one probe per node, covering all groups that it leads.
@@ -30,6 +32,7 @@ final class StalenessProbe implements AutoCloseable {
     private final PeerChannels channels;
     private final PeerRegions regions;
     private final NodeClock clock;
+    private final BooleanSupplier isWarm;
     private final DiskSpace disk;
     private final Map<String, Replica> replicas;
     private final Map<String, ProbeLink> links = new ConcurrentHashMap<>();
@@ -40,13 +43,14 @@ final class StalenessProbe implements AutoCloseable {
             PeerIdentity self,
             PeerChannels channels,
             PeerRegions regions,
-            NodeClock clock,
+            StoreEnvironment environment,
             DiskSpace disk,
             Map<String, Replica> replicas) {
         this.regions = regions;
         this.self = self;
         this.channels = channels;
-        this.clock = clock;
+        this.clock = environment.clock();
+        this.isWarm = environment.isWarm();
         this.disk = disk;
         this.replicas = replicas;
     }
@@ -95,6 +99,7 @@ final class StalenessProbe implements AutoCloseable {
             String leader, List<Replica> followers, List<PeerMemory.ReplicaMemory> held) {
         FreshnessQuestion.Builder question = FreshnessQuestion.newBuilder()
                 .setShouldNotLead(disk.isFull() || disk.hasHungRecently(clock.nanos()))
+                .setIsCold(!isWarm.getAsBoolean())
                 .setRefusesWrites(disk.isLow() || disk.isHanging())
                 .setRefusesEntries(!disk.hadSpaceForEntries(0, true))
                 .setUnsharedBytes(PeerMemory.unsharedWith(leader, held))

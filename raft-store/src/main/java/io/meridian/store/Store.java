@@ -127,7 +127,7 @@ public final class Store implements AutoCloseable {
         this.diskMonitor = new DiskMonitor(options, disk, clock);
         this.diskWork = new PeriodicTask(environment.diskWork(), this::diskTick);
         this.spaceWork = new PeriodicTask(environment.spaceWork(), diskMonitor::checkSpace);
-        this.probe = new StalenessProbe(transport.self(), channels, transport.regions(), clock, disk, replicas);
+        this.probe = new StalenessProbe(transport.self(), channels, transport.regions(), environment, disk, replicas);
         this.sleep = new SleepScheduler(
                 options.node(), commands.values(), disk, () -> memoryRules().bytesMax(), walkMemory::heapBytes, clock);
         this.memory = new MemoryBudget(
@@ -158,7 +158,8 @@ public final class Store implements AutoCloseable {
                 new NodeRepair(segments, transport, channels, disk, clock),
                 environment.timers(),
                 environment.alarms(),
-                environment.background());
+                environment.background(),
+                environment.isWarm());
     }
 
     /** The node's failpoints. */
@@ -169,17 +170,6 @@ public final class Store implements AutoCloseable {
     /** The node's clock. */
     public NodeClock clock() {
         return clock;
-    }
-
-    /** Opens a store with the threads and randomness of a real node. */
-    public static Store open(
-            StoreOptions options,
-            PeerTransport transport,
-            PeerChannels channels,
-            CommandTable commands,
-            NodeClock clock)
-            throws StoreException {
-        return open(options, transport, channels, commands, StoreEnvironment.ofSystem(clock));
     }
 
     /** Opens the node's directory; its replicas are then started individually. Close the store before the transport. */

@@ -244,7 +244,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                     replica.leadership().onPeerTime(now + timeAhead, now + question.getWallAheadMicros());
                 }
                 if (!question.getUnreadyList().contains(group)) {
-                    replica.followers().onReady(node, clock.nanos());
+                    replica.onFollowerReady(node, question.getIsCold());
                 }
                 // A new leader may be waiting for the wall clock in this probe.
                 replica.leadership().checkClocksIfWaiting();

@@ -8,6 +8,7 @@ import io.meridian.proto.Epoch;
 import io.meridian.proto.Lineage;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.SnapshotCadence;
+import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.common.StoreOptions;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.files.StoreException;
@@ -77,6 +78,9 @@ public final class StoreCluster implements AutoCloseable {
     private StoreTuning tuning;
     private Consumer<Store> setUp = _ -> {};
     private volatile LinkDelay delay = LinkDelay.NONE;
+
+    /** The nodes whose JVM counts as warming up. */
+    public final Set<String> cold = ConcurrentHashMap.newKeySet();
 
     public StoreCluster(Path directory, List<String> voters, List<String> learners) {
         this.directory = directory;
@@ -270,7 +274,7 @@ public final class StoreCluster implements AutoCloseable {
                     transport,
                     channels,
                     commands,
-                    clockOf(name));
+                    StoreEnvironment.ofSystem(clockOf(name), () -> !cold.contains(name)));
             PeerServer server = PeerServer.start(new PeerServer.Settings(
                     self,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -10,7 +10,7 @@ import io.meridian.server.config.schema.Values;
 import io.meridian.server.edge.EdgeConfig;
 import io.meridian.server.edge.EdgeSchema;
 import io.meridian.server.edge.EdgeServer;
-import io.meridian.server.heap.SerialTrimmer;
+import io.meridian.server.jvm.SerialTrimmer;
 import io.meridian.server.log.Logs;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;

@@ -6,8 +6,9 @@ import io.meridian.server.cli.ConfigOption;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.config.schema.Problem;
-import io.meridian.server.heap.G1Trimmer;
 import io.meridian.server.info.Version;
+import io.meridian.server.jvm.G1Trimmer;
+import io.meridian.server.jvm.JitWarmUp;
 import io.meridian.server.log.Logs;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.Node;
@@ -79,6 +80,7 @@ final class ServerCommand implements Callable<Integer> {
         for (Problem warning : loaded.warnings()) {
             LOG.warn("configuration: {}", warning);
         }
+        JitWarmUp.start();
         Node node = Node.start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
         G1Trimmer.install(node::dataBytes);

@@ -112,7 +112,7 @@ final class ArchitectureTest {
             management.kafka management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
-            server.admin server.info server.node server.heap server.edge server.cli server.demo server
+            server.admin server.info server.jvm server.node server.edge server.cli server.demo server
             """;
 
     private static final List<String> PACKAGES = Pattern.compile("\\s+")
@@ -392,7 +392,7 @@ final class ArchitectureTest {
                 "store.memory.MemoryPauses",
                 // The heap and the log belong to the process, which may have several nodes.
                 "store.memory.HeapSpace",
-                "server.heap",
+                "server.jvm",
                 "server.log",
                 "router.listener.ProxyHeader",
                 // Outside parties compare certificates and spans with real time.
@@ -444,9 +444,7 @@ final class ArchitectureTest {
                 storeAndRouter(),
                 "io.meridian.[\\w.]+.(Environment.of|StoreEnvironment.(SYSTEM_RANDOM|ofSystem))",
                 // The definition.
-                "store.common.StoreEnvironment",
-                // It has an overload that takes the environment from its caller.
-                "store.Store");
+                "store.common.StoreEnvironment");
     }
 
     private static JavaClasses storeAndRouter() {

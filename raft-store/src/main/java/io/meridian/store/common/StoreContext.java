@@ -15,6 +15,7 @@ import io.meridian.store.transport.PeerTransport;
 import io.meridian.time.NodeClock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -47,7 +48,8 @@ public record StoreContext(
         NodeRepair repair,
         ScheduledExecutorService timers,
         ScheduledExecutorService alarms,
-        Executor background) {
+        Executor background,
+        BooleanSupplier isWarm) {
     public String node() {
         return options.node();
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -20,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param diskWork runs the periodic work that blocks on the disk, which may hang
  * @param spaceWork detects a filling disk in time, even while {@code diskWork} is stuck in a slow write
  * @param background writes snapshots
+ * @param isWarm whether the JVM has compiled enough of its code to take over from a leader that has
  */
 public record StoreEnvironment(
         NodeClock clock,
@@ -28,7 +30,8 @@ public record StoreEnvironment(
         ScheduledExecutorService alarms,
         ScheduledExecutorService diskWork,
         ScheduledExecutorService spaceWork,
-        ExecutorService background) {
+        ExecutorService background,
+        BooleanSupplier isWarm) {
     /** Draws from the calling thread's own generator, so it is safe for any thread and takes no lock. */
     public static final RandomGenerator SYSTEM_RANDOM =
             () -> ThreadLocalRandom.current().nextLong();
@@ -37,7 +40,7 @@ public record StoreEnvironment(
     private static final int BACKGROUND_TASKS_MAX = 1_024;
 
     /** The environment of a real node. Its threads start with their first tasks, so an unused one needs no cleanup. */
-    public static StoreEnvironment ofSystem(NodeClock clock) {
+    public static StoreEnvironment ofSystem(NodeClock clock, BooleanSupplier isWarm) {
         ScheduledThreadPoolExecutor timers = scheduler("meridian-store-timer");
         timers.setRemoveOnCancelPolicy(true);
         ThreadPoolExecutor background =
@@ -49,7 +52,8 @@ public record StoreEnvironment(
                 scheduler("meridian-store-alarm"),
                 scheduler("meridian-store-disk"),
                 scheduler("meridian-store-space"),
-                background);
+                background,
+                isWarm);
     }
 
     /** Each scheduler has its own thread, because threads in a shared pool would wake each other for every task. */

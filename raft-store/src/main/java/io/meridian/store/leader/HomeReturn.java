@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.leader;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -22,6 +23,7 @@ final class HomeReturn {
     private final String self;
     private final BiPredicate<String, String> areTogether;
     private final Predicate<String> isCaughtUp;
+    private final Predicate<String> isReady;
     private final long timeoutNanos;
 
     // Any node of the home region.
@@ -37,12 +39,19 @@ final class HomeReturn {
     /**
      * @param areTogether whether two nodes are in the same region
      * @param isCaughtUp whether a node's voter could take over from this leader
+     * @param isReady see {@link Followers#isReady}; such a voter is chosen before any other
      */
-    HomeReturn(String self, BiPredicate<String, String> areTogether, Predicate<String> isCaughtUp, long timeoutNanos) {
+    HomeReturn(
+            String self,
+            BiPredicate<String, String> areTogether,
+            Predicate<String> isCaughtUp,
+            Predicate<String> isReady,
+            long timeoutNanos) {
         this.self = self;
         this.home = self;
         this.areTogether = areTogether;
         this.isCaughtUp = isCaughtUp;
+        this.isReady = isReady;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -67,6 +76,7 @@ final class HomeReturn {
         }
         Optional<String> ready = Stream.concat(Stream.of(home), voters.stream())
                 .filter(voter -> leader.equals(self) && areTogether.test(voter, home) && isCaughtUp.test(voter))
+                .sorted(Comparator.comparing(voter -> !isReady.test(voter)))
                 .findFirst();
         followedNanos = leader.equals(self) ? followedNanos : nowNanos;
         unstableNanos = ready.isPresent() ? unstableNanos : nowNanos;

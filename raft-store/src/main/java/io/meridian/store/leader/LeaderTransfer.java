@@ -100,6 +100,7 @@ public final class LeaderTransfer {
                 context.node(),
                 regions::areTogether,
                 voter -> followers.isCaughtUp(voter) && !peerDisks.shouldNotLead(voter),
+                followers::isReady,
                 context.tuning().electionTimeoutMillis() * 1_000_000L);
         TransfereeSelector selector = new TransfereeSelector(
                 members::otherVoters,

@@ -17,8 +17,13 @@ final class HomeReturnTest {
     private static final List<String> OTHERS = List.of("a1", "a2", "b2", "c1");
 
     private final Set<String> down = new HashSet<>();
+    private final Set<String> unready = new HashSet<>();
     private final HomeReturn home = new HomeReturn(
-            "b1", (one, other) -> one.charAt(0) == other.charAt(0), node -> !down.contains(node), SECOND);
+            "b1",
+            (one, other) -> one.charAt(0) == other.charAt(0),
+            node -> !down.contains(node),
+            node -> !unready.contains(node),
+            SECOND);
     private String preferred = "a1";
     private long nowNanos;
 
@@ -53,6 +58,15 @@ final class HomeReturnTest {
         }
 
         assertThat(waits).containsExactly(16, 32, 64, 128, 256, 512, 512, 16);
+    }
+
+    @Test
+    void aPreferredVoterThatIsNotReadyDoesNotKeepTheLeaderAway() {
+        assertThat(tick("b1")).contains("a1");
+
+        unready.add("a1");
+
+        assertThat(tick("b1")).contains("a2");
     }
 
     @Test

@@ -86,6 +86,26 @@ final class LeaderTransferTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aColdVoterTakesOverOnlyFromAColdLeader() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.cold.addAll(cluster.nodes());
+            cluster.prefer("b");
+            cluster.startAll();
+            cluster.lead("c");
+            Await.until("the preferred voter leads", () -> leads(cluster, "b"));
+
+            cluster.cold.remove("a");
+            cluster.lead("a");
+
+            Duration keptUp = Duration.ofMillis(8L * cluster.tuning().electionTimeoutMillis());
+            assertThat(Await.holdsWithin(keptUp, () -> leads(cluster, "b"))).isFalse();
+            cluster.cold.remove("b");
+            Await.until("the warm voter leads again", () -> leads(cluster, "b"));
+        }
+    }
+
     private static boolean leads(StoreCluster cluster, String node) {
         return cluster.running(node).replica().isLeader();
     }

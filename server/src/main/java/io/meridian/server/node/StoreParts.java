@@ -7,8 +7,10 @@ import io.meridian.metadata.HostPort;
 import io.meridian.router.forward.ForwardClient;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.info.LiveLimits;
+import io.meridian.server.jvm.JitWarmUp;
 import io.meridian.store.Store;
 import io.meridian.store.common.SnapshotCadence;
+import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.common.StoreOptions;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.files.StoreException;
@@ -54,8 +56,9 @@ final class StoreParts {
                 config.data().resolve(NodeDirectory.STORE),
                 tuning(config, shared, limits),
                 config.backup().isPresent());
+        StoreEnvironment environment = StoreEnvironment.ofSystem(shared.clock(), JitWarmUp::isOver);
         this.store = components.add(
-                "store", Store.open(options, transport, peers.channels(), AllCommands.TABLE, shared.clock()));
+                "store", Store.open(options, transport, peers.channels(), AllCommands.TABLE, environment));
         store.memoryRules(limits.memory());
         limits.onMemory(store::memoryRules);
         store.walkMemory().heapBytes(shared.heapBytes());

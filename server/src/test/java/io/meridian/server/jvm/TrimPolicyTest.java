@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.heap;
+package io.meridian.server.jvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.server.heap.TrimPolicy.Sample;
+import io.meridian.server.jvm.TrimPolicy.Sample;
 import org.junit.jupiter.api.Test;
 
 class TrimPolicyTest {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.heap;
+package io.meridian.server.jvm;
 
 /** Decides from periodic samples of the heap whether a trim would free enough memory. Not thread-safe. */
 final class TrimPolicy {
