@@ -73,7 +73,7 @@ final class TestCommandTest {
 
         assertThat(launcher.run(environment, "", "test").output())
                 .contains(" -Dsuite=short surefire:test\n", " -ntp -N verify\n", "console e2e short\n")
-                .contains(" -pl integration-tests,k8s -am -Dsuite=short ", " -pl chaos-tests -am -Dsuite=short ")
+                .contains(" -pl integration-tests,k8s,bench -am -Dsuite=short ", " -pl chaos-tests -am -Dsuite=short ")
                 .containsPattern("unit-tests +\\d+ s  passed")
                 .containsPattern("store-tests +\\d+ s  passed")
                 .containsPattern("lint-console +\\d+ s  passed");

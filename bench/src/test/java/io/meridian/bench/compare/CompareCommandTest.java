@@ -19,7 +19,7 @@ class CompareCommandTest {
     /** The launcher runs this check before it installs anything or builds the AOT cache. */
     @ParameterizedTest
     @CsvSource({
-        "--only,    all, unknown row all; the rows are get",
+        "--only,    all, unknown row all; the rows are limiter",
         "--rounds,  0,   must be at least 1",
         "--rounds,  x,   Invalid value for option",
         "--threads, 0,   must be at least 1",
@@ -60,10 +60,11 @@ class CompareCommandTest {
         assertThat(programs(Row.REST_P16)).containsExactly("redis-benchmark", "wrk");
         assertThat(programs(Row.REST)).containsExactly("redis-benchmark", "wrk");
         assertThat(programs(Row.values()))
-                .containsExactly("redis-server", "valkey-server", "redis-benchmark", "etcd", "wrk", "openssl", "cc");
+                .containsExactly(
+                        "redis-server", "valkey-server", "redis-benchmark", "etcd", "wrk", "openssl", "node", "cc");
         assertThat(CompareCommand.programs(
                         PlanTest.besidePlan(List.of(Row.values())).wanted()))
-                .containsExactly("redis-benchmark", "wrk", "cc");
+                .containsExactly("redis-benchmark", "wrk", "node", "cc");
     }
 
     private static List<String> programs(Row... rows) {
