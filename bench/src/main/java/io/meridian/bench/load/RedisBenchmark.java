@@ -9,9 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Runs redis-benchmark, the generator for every load that it supports. */
 public final class RedisBenchmark {
+    private static final Pattern SCRIPT_CALLS = Pattern.compile("cmdstat_evalsha:calls=([0-9]+)");
     private static final int COLUMNS = 8;
     /** More requests than any timed run can complete. */
     private static final long ENDLESS = Integer.MAX_VALUE;
@@ -37,7 +40,7 @@ public final class RedisBenchmark {
      */
     public static Result run(Target target, Shape shape, Duration time) throws IOException, InterruptedException {
         try (RespClient client = RespClient.open(target, TIMEOUT)) {
-            long before = commands(client);
+            long before = commands(client, shape);
             long started = System.nanoTime();
             Process process = start(target, shape, ENDLESS);
             try {
@@ -49,7 +52,7 @@ public final class RedisBenchmark {
                 process.onExit().join();
             }
             double seconds = (System.nanoTime() - started) / 1e9;
-            return new Result(commands(client) - before, seconds, Double.NaN, Double.NaN);
+            return new Result(commands(client, shape) - before, seconds, Double.NaN, Double.NaN);
         }
     }
 
@@ -58,7 +61,7 @@ public final class RedisBenchmark {
             throws IOException, InterruptedException {
         try (RespClient client = RespClient.open(target, TIMEOUT)) {
             Timeline timeline = new Timeline();
-            long before = commands(client);
+            long before = commands(client, shape);
             long started = System.nanoTime();
             Process process = start(target, shape, ENDLESS);
             try {
@@ -66,7 +69,7 @@ public final class RedisBenchmark {
                     if (process.waitFor(READING_INTERVAL)) {
                         throw new IOException("redis-benchmark exited early: " + output(process));
                     }
-                    long requests = commands(client) - before;
+                    long requests = commands(client, shape) - before;
                     timeline.add((System.nanoTime() - started) / 1e9, requests);
                 }
                 return timeline;
@@ -78,7 +81,13 @@ public final class RedisBenchmark {
     }
 
     /** The number of commands that the server has processed. */
-    private static long commands(RespClient client) throws IOException {
+    private static long commands(RespClient client, Shape shape) throws IOException {
+        if (shape.args().getFirst().equals("EVALSHA")) {
+            // The total of Redis and Valkey includes the commands that scripts call.
+            Matcher calls =
+                    SCRIPT_CALLS.matcher(client.call("INFO", "commandstats").orElse(""));
+            return calls.find() ? Long.parseLong(calls.group(1)) : 0;
+        }
         return Long.parseLong(client.info("stats", "total_commands_processed"));
     }
 

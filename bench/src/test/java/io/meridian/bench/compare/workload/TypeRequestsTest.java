@@ -45,6 +45,22 @@ class TypeRequestsTest {
     }
 
     @Test
+    void theCommandsThatAScriptCallsDoNotCountAsRequests() throws Exception {
+        Trial trial = new BenchmarkTrial(
+                REDIS.target(), ScriptRequests.fixedWindow(), PlanTest.plan(List.of(Row.GET)), 1, false);
+        trial.prepare();
+
+        long requests = 0;
+        for (int run = 0; run < 100 && requests < 100; run++) {
+            requests += trial.run(TIME.multipliedBy(4)).requests();
+        }
+
+        String sum = "local n = 0 for _, k in ipairs(redis.call('KEYS', 'window:*')) do"
+                + " n = n + redis.call('GET', k) end return n";
+        assertThat(requests).isPositive().isLessThanOrEqualTo(ask("EVAL", sum, "0"));
+    }
+
+    @Test
     void poppedElementsAreRefilledBeforeTheNextRun() throws Exception {
         try (RespClient client = RespClient.open(REDIS.target(), Duration.ofSeconds(10))) {
             Fixture supply = TypeRequests.spop().fixture();
