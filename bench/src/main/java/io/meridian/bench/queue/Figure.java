@@ -8,7 +8,7 @@ import java.util.List;
 
 /** A row of the table. */
 enum Figure implements TableRow {
-    ACCEPTED("accepted, singly", "/s"),
+    ACCEPTED("accepted, singly", "/s", new Goal(Column.TO_ALWAYS, Relation.AT_LEAST, 0.8)),
     ACCEPTED_IN_BATCHES("accepted, in batches of 100", "/s"),
     DELIVERED("delivered, end to end", "/s", asFast()),
     DRAINED("delivered, from a backlog", "/s", asFast()),

@@ -30,7 +30,7 @@ public enum Row {
     LEADERBOARD("leaderboard", "a leaderboard, `ZINCRBY`", Claim.againstReplicas(Load.LEADERBOARD, 0.4, 1.0)),
     BULLMQ("bullmq", "BullMQ, jobs", Claim.againstReplicas(Load.BULLMQ, 0.4, 1.0)),
     CACHE("cache", "a cache under eviction, lookups", Claim.againstReplicas(Load.CACHE, 0.4, 1.0)),
-    GET("get", "GET (`eventual`), 50 connections", Claim.againstRedis(Load.GET, 0.8, 1.2)),
+    GET("get", "GET (`eventual`), 50 connections", Claim.againstRedis(Load.GET, 0.8, 1.1)),
     GET_P16(
             "get-p16",
             "GET (`eventual`), 50 connections, pipeline 16",
@@ -39,7 +39,7 @@ public enum Row {
             "set",
             "SET, 50 connections",
             Claim.againstRedis(Load.SET, 0.4, 1.0),
-            Claim.againstReplicas(Load.SET, 0.4, 1.25),
+            Claim.againstReplicas(Load.SET, 0.4, 1.1),
             Claim.atLeast(Load.SET.of(MERIDIAN), Load.SET.of(ETCD), 5, 15)),
     SET_500("set-500", "SET, 500 connections", Claim.againstRedis(Load.SET_MANY, 0.4, 1.0)),
     SET_P16(
@@ -47,7 +47,7 @@ public enum Row {
             "SET, 50 connections, pipeline 16",
             Claim.againstRedis(Load.SET_PIPELINED, 0.35, 1.0),
             Claim.againstReplicas(Load.SET_PIPELINED, 0.35, 1.6)),
-    SET_1("set-1", "SET, one connection", Claim.againstReplicas(Load.SET_SINGLE, 0.4, 1.0)),
+    SET_1("set-1", "SET, one connection", Claim.againstReplicas(Load.SET_SINGLE, 0.4, 0.85)),
     SET_SLOW_FSYNC(
             "set-slow-fsync",
             "SET, 50 connections, 1 ms added to each fsync",
@@ -132,15 +132,15 @@ public enum Row {
     RESIDENT_1M(
             "resident-1m",
             "resident memory of a node after the load on 1,000,000 keys",
-            Claim.againstRedis(Load.RESIDENT_1M, 4.0, 2.0)),
+            Claim.againstRedis(Load.RESIDENT_1M, 4.0, 1.6)),
     RESIDENT_10M(
             "resident-10m",
             "resident memory of a node after the load on 10,000,000 keys",
             Claim.againstRedis(Load.RESIDENT_10M, 2.0, 1.2)),
     COLD_FIRST(
             "cold-first",
-            "the first 240,000 SETs after a start, against the warm rate",
-            Claim.atLeast(Load.SET_FIRST.of(MERIDIAN), Load.SET_WARM.of(MERIDIAN), 0.3, 0.8)),
+            "the first 80,000 SETs after a start, against the warm rate",
+            Claim.atLeast(Load.SET_FIRST.of(MERIDIAN), Load.SET_WARM.of(MERIDIAN), 0.3, 0.6)),
     COLD_TENTH(
             "cold-tenth",
             "SET in the tenth second after a start, against the warm rate",

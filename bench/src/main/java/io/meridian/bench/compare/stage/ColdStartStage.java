@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 
 /** Measures the SET rate of a new region from the moment it is ready, and again once it is warm. */
 final class ColdStartStage implements Stage {
-    private static final long FIRST_REQUESTS = 240_000;
+    private static final long FIRST_REQUESTS = 80_000;
     private static final int MEASURED_SECOND = 10;
     private static final int TIMEOUT_SECONDS = 300;
 

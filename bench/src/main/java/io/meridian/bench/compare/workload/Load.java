@@ -44,7 +44,7 @@ public enum Load {
     IDLE_CPU("nine idle nodes, CPU", Unit.CORE_PERCENT),
     IDLE_MEMORY("nine idle nodes, memory", Unit.MEBIBYTES),
 
-    SET_FIRST("the first 240,000 SETs after a start", Unit.PER_SECOND),
+    SET_FIRST("the first 80,000 SETs after a start", Unit.PER_SECOND),
     SET_TENTH_SECOND("SET in the tenth second after a start", Unit.PER_SECOND),
     SET_WARM("SET after warm-up", Unit.PER_SECOND),
     TAIL_1M_P99("GET beside writes, 1,000,000 keys, p99", Unit.MILLIS),

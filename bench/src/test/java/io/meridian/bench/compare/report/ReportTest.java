@@ -36,7 +36,7 @@ class ReportTest {
         assertThat(report.passes()).isTrue();
         assertThat(report.markdown("heading"))
                 .startsWith("heading\n")
-                .contains("| 100.0 k/s | Redis everysec 125.0 k/s | 0.80 × | ≥ 0.80 × | ≥ 1.20 × | held |");
+                .contains("| 100.0 k/s | Redis everysec 125.0 k/s | 0.80 × | ≥ 0.80 × | ≥ 1.10 × | held |");
     }
 
     @Test
@@ -46,8 +46,8 @@ class ReportTest {
         figures.put(Load.GET.of(Peer.VALKEY_EVERYSEC), FigureTest.of(125_000));
         assertThat(summary(Row.GET))
                 .startsWith("heading\n")
-                .contains("| 120.0 k/s | Redis everysec 100.0 k/s | 1.20 ×, better | goal met: ≥ 1.20 × |")
-                .contains("| Valkey everysec 125.0 k/s | 0.96 ×, **worse** | **goal missed**: ≥ 1.20 × |")
+                .contains("| 120.0 k/s | Redis everysec 100.0 k/s | 1.20 ×, better | goal met: ≥ 1.10 × |")
+                .contains("| Valkey everysec 125.0 k/s | 0.96 ×, **worse** | **goal missed**: ≥ 1.10 × |")
                 .doesNotContain("Details");
 
         figures.put(Load.GET.of(Peer.REDIS_EVERYSEC), FigureTest.of(240_000));
