@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +42,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Raise a budget only for a cost that is worth it.
  *
  * <p>The nodes run without C2, whose escape analysis would make allocation depend on what has been compiled. What idle
- * nodes use in the same time is subtracted. Warm-up only adds to a count, so the lowest of several attempts decides.
+ * nodes use in the same time is subtracted. Warm-up only adds to a count, so attempts continue until the
+ * median of the last three is within the budget.
  */
 @EnabledOnOs(OS.LINUX)
 class HotPathBudgetsIT {
@@ -102,26 +104,26 @@ class HotPathBudgetsIT {
         }
     }
 
-    /** With one client, this includes the fixed cost of a log entry for each write. */
+    /** With many clients, the fixed costs of log entries and of idle nodes are a small part. */
     @ParameterizedTest
-    @CsvSource({"SLIDING_WINDOW, 66000", "SLIDING_WINDOW_REST, 80000", "BULLMQ, 280000"})
+    @CsvSource({"SLIDING_WINDOW, 34000", "SLIDING_WINDOW_REST, 46000", "BULLMQ, 205000"})
     void bytesAllocatedForAnOperation(Application application, int budget) throws Exception {
         var _ = Program.requireNode(SourceTree.ROOT.resolve("integration-tests/src/test/js"));
         MeridianRegion.Node leader = region.leader();
         Target loaded = application.framing() == Framing.HTTP ? Target.open(leader.restPort()) : leader.target();
-        List<ClosedLoop.Operations> client = application.prepare(leader.target(), 1);
+        List<ClosedLoop.Operations> clients = application.prepare(leader.target(), Workload.CLIENTS);
 
         assertWithin(
                 budget,
                 application + ", bytes",
                 HotPathBudgetsIT::bytes,
-                () -> ClosedLoop.run(loaded, application.framing(), client, Duration.ofMillis(500))
+                () -> ClosedLoop.run(loaded, application.framing(), clients, Duration.ofMillis(500))
                         .requests());
     }
 
-    /** A read stays on its event loop, which waits once for each request. */
+    /** A read stays on its event loop. On a busy machine, threads wait less often. */
     @ParameterizedTest
-    @CsvSource({"GET, 1.5", "SET, 34"})
+    @CsvSource({"GET, 0.5", "SET, 34"})
     void threadWaitsForASingleCommand(Load load, double budget) throws Exception {
         try (RespClient client = connect()) {
             assertWithin(budget, load + ", waits", HotPathBudgetsIT::waits, pipelines(client, load, 1));
@@ -156,17 +158,19 @@ class HotPathBudgetsIT {
 
     private static void assertWithin(double budget, String name, Meter meter, Requests requests) throws Exception {
         double idlePerNano = Math.min(idlePerNano(meter), idlePerNano(meter));
-        double lowest = Double.MAX_VALUE;
-        for (int attempt = 0; attempt < ATTEMPTS_MAX && lowest > budget; attempt++) {
+        double median = Double.MAX_VALUE;
+        double[] last = {median, median, median};
+        for (int attempt = 0; attempt < ATTEMPTS_MAX && median > budget; attempt++) {
             long started = System.nanoTime();
             Map<String, Long> before = meter.read();
             long count = requests.send();
             long used = meter.since(before);
             assertThat(used).as(name).isPositive();
-            lowest = Math.min(lowest, (used - idlePerNano * (System.nanoTime() - started)) / count);
+            last[attempt % last.length] = (used - idlePerNano * (System.nanoTime() - started)) / count;
+            median = Arrays.stream(last).sorted().toArray()[1];
         }
-        System.out.printf(Locale.ROOT, "%s per request: %.1f of %.1f%n", name, lowest, budget);
-        assertThat(lowest).as(name + " per request").isLessThanOrEqualTo(budget);
+        System.out.printf(Locale.ROOT, "%s per request: %.1f of %.1f%n", name, median, budget);
+        assertThat(median).as(name + " per request").isLessThanOrEqualTo(budget);
     }
 
     private static double idlePerNano(Meter meter) throws Exception {

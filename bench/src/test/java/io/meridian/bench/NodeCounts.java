@@ -10,12 +10,13 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Counters of another local JVM that do not depend on the machine's speed. */
+/** Counters of another local JVM. */
 final class NodeCounts implements AutoCloseable {
     private static final String WAITS = "voluntary_ctxt_switches:";
 
@@ -40,13 +41,20 @@ final class NodeCounts implements AutoCloseable {
         return threads.getTotalThreadAllocatedBytes();
     }
 
-    /** How often each running thread has waited, by its id. Each hand-off to an idle thread ends one wait. */
+    /**
+     * How often each running thread has waited, by its id. Each hand-off to an idle thread ends one wait. The clients'
+     * event loops are left out, because their waits depend on how promptly the client runs.
+     */
     Map<String, Long> waits() throws IOException {
         Map<String, Long> waits = new HashMap<>();
         try (DirectoryStream<Path> tasks = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
             for (Path task : tasks) {
                 try {
-                    Files.readAllLines(task.resolve("status")).stream()
+                    List<String> status = Files.readAllLines(task.resolve("status"));
+                    if (status.stream().anyMatch(line -> line.startsWith("Name:\tclient-"))) {
+                        continue;
+                    }
+                    status.stream()
                             .filter(line -> line.startsWith(WAITS))
                             .forEach(line -> waits.put(
                                     task.toString(),

@@ -4,10 +4,12 @@ package io.meridian.bench.application;
 import io.meridian.bench.client.ReplyCounter;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.load.ClosedLoop;
+import io.meridian.bench.load.Framing;
 import io.meridian.bench.load.Payloads;
 import io.meridian.bench.load.Zipf;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -27,6 +29,8 @@ final class LookAsideCache implements ClosedLoop.Operations {
     private final SplittableRandom random = new SplittableRandom();
     private final Zipf keys;
     private int key;
+    private long hits;
+    private long misses;
 
     private LookAsideCache(Zipf keys) {
         this.keys = keys;
@@ -55,7 +59,22 @@ final class LookAsideCache implements ClosedLoop.Operations {
     }
 
     @Override
-    public byte @Nullable [] after(String reply) {
-        return reply.startsWith("$-1") ? ReplyCounter.encode(write(key)) : null;
+    public byte @Nullable [] after(String reply) throws IOException {
+        if (reply.startsWith("$-1")) {
+            misses++;
+            return ReplyCounter.encode(write(key));
+        }
+        if (Framing.isBulkOf(VALUES.get(key % VALUES.size()), reply)) {
+            hits++;
+        } else if (!reply.equals("+OK\r\n")) {
+            throw new IOException("unexpected reply for page " + key + ": " + reply);
+        }
+        return null;
+    }
+
+    /** Systems count memory differently, and each miss costs a write. */
+    @Override
+    public Optional<String> remark() {
+        return Optional.of(100 * hits / Math.max(1, hits + misses) + " % hits");
     }
 }

@@ -4,6 +4,7 @@ package io.meridian.bench.application;
 import io.meridian.bench.client.ReplyCounter;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.load.ClosedLoop;
+import io.meridian.bench.load.Framing;
 import io.meridian.bench.load.Payloads;
 import java.io.IOException;
 import java.util.List;
@@ -34,11 +35,11 @@ final class SessionStore implements ClosedLoop.Operations {
 
     @Override
     public byte @Nullable [] after(String reply) throws IOException {
-        if (reply.startsWith("$-1")) {
-            throw new IOException(key + " is missing");
-        }
-        if (!reply.startsWith("$")) {
+        if (reply.equals(":1\r\n") || reply.equals("+OK\r\n")) {
             return null;
+        }
+        if (!Framing.isBulkOf(VALUE, reply)) {
+            throw new IOException("unexpected reply for " + key + ": " + reply);
         }
         return random.nextInt(VIEWS_PER_SAVE) == 0
                 ? ReplyCounter.encode("SET", key, VALUE, "EX", SECONDS)

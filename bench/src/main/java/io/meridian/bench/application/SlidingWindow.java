@@ -65,6 +65,10 @@ final class SlidingWindow implements ClosedLoop.Operations {
 
     @Override
     public byte @Nullable [] after(String reply) throws IOException {
+        // A counted check leaves a little less than the limit, and a denied one -1.
+        if (!reply.contains(framing == Framing.RESP ? "*2\r\n:9" : "\"result\":[9")) {
+            throw new IOException("a check was not counted: " + reply);
+        }
         if (framing == Framing.HTTP) {
             int header = reply.indexOf(SYNC_TOKEN);
             if (header < 0) {

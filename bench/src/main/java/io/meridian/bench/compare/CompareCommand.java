@@ -65,7 +65,10 @@ public final class CompareCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--rounds", defaultValue = "3", description = "Number of measurements of each figure. Default: 3.")
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "How often all systems are started and measured. Default: 3.")
     private int rounds;
 
     @Option(names = "--seconds", defaultValue = "5", description = "Duration of each measurement. Default: 5.")
@@ -84,7 +87,7 @@ public final class CompareCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "ROW",
             completionCandidates = Row.Names.class,
-            description = "Measure only these rows: ${COMPLETION-CANDIDATES}. The names from cold-start on are "
+            description = "Measure only these rows: ${COMPLETION-CANDIDATES}. The names from applications on are "
                     + "groups of rows; bench/README.md describes them.")
     private List<String> only = new ArrayList<>();
 
@@ -263,7 +266,9 @@ public final class CompareCommand implements Callable<Integer> {
         Set<Peer> selected = selectedPeers();
         List<Row> rows = rows();
         if (rows.stream().allMatch(row -> row.claims(selected).isEmpty())) {
-            throw new ParameterException(spec.commandLine(), "none of these rows is compared with these peers");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "none of these rows is compared with these peers; omit --peers to use their own");
         }
         if (!Machine.isReadable()) {
             throw new ParameterException(spec.commandLine(), "compare needs Linux, because it reads /proc");

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,11 @@ public final class ClosedLoop {
 
         /** The next request, or null if the operation is complete; throws IOException for an unexpected reply. */
         byte @Nullable [] after(String reply) throws IOException;
+
+        /** What the report should say about this connection's work so far. */
+        default Optional<String> remark() {
+            return Optional.empty();
+        }
     }
 
     private final Framing framing;

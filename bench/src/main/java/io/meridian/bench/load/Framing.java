@@ -9,6 +9,12 @@ public enum Framing {
     /** A response whose body is a JSON array of one object, as that of a REST pipeline of one command. */
     HTTP;
 
+    /** Whether a whole RESP reply is this string. */
+    public static boolean isBulkOf(String value, String reply) {
+        int start = reply.indexOf('\n') + 1;
+        return reply.startsWith("$") && reply.length() == start + value.length() + 2 && reply.startsWith(value, start);
+    }
+
     /** Whether the text holds a whole reply; throws IOException for an error. */
     boolean isComplete(String text) throws IOException {
         return this == RESP ? isCompleteResp(text) : isCompleteHttp(text);

@@ -67,6 +67,14 @@ class ApplicationTest {
     }
 
     @Test
+    void aWrongReplyFailsTheReplay() {
+        SessionStore sessions = new SessionStore();
+        for (String reply : List.of("$-1\r\n", ":0\r\n", "$5\r\nother\r\n")) {
+            assertThatThrownBy(() -> sessions.after(reply)).hasMessageStartingWith("unexpected reply");
+        }
+    }
+
+    @Test
     void everyJobIsCompletedExceptEachWorkersLast() throws IOException {
         long jobs = run(Application.BULLMQ);
 

@@ -41,6 +41,9 @@ public final class ApplicationTrial implements Trial {
 
     @Override
     public String setting() {
-        return LabelledTrial.threads(1);
+        return clients.stream()
+                .findFirst()
+                .flatMap(ClosedLoop.Operations::remark)
+                .orElse(LabelledTrial.threads(1));
     }
 }

@@ -14,7 +14,7 @@ public record LabelledTrial(String setting, Generator generator) implements Tria
 
     /** The label for a generator with this many threads. */
     public static String threads(int count) {
-        return count + (count == 1 ? " client thread" : " client threads");
+        return count + (count == 1 ? " generator thread" : " generator threads");
     }
 
     @Override

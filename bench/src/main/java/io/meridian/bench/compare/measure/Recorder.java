@@ -136,6 +136,11 @@ public final class Recorder {
         }
     }
 
+    public void announceWarmUp(FigureKey key) {
+        progress.printf("    %s: warming up%n", key);
+        progress.flush();
+    }
+
     /** Takes one sample of a warm load that alternates with others. */
     public Sample turn(Load load, Collection<Long> servers, Trial trial, Duration time)
             throws IOException, InterruptedException {

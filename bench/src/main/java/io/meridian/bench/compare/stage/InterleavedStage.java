@@ -84,6 +84,7 @@ final class InterleavedStage implements Stage {
         List<Turn> turns = new ArrayList<>();
         for (FigureKey key : keys) {
             try {
+                recorder.announceWarmUp(key);
                 Trial trial = system.of(key.load());
                 Recorder.warmUp(trial, key.load(), system.pids(), plan);
                 turns.add(new Turn(key, system.pids(), trial.settled()));

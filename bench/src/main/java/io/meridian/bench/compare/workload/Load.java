@@ -5,7 +5,6 @@ import io.meridian.bench.application.Application;
 import io.meridian.bench.load.Payloads;
 import io.meridian.bench.load.Result;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The loads and properties that can be measured. */
@@ -20,12 +19,12 @@ public enum Load {
     SET_PIPELINED_SLOW_FSYNC("SET, pipeline 16, slow fsync", Requests.SET.pipelined()),
     SET_SINGLE_SLOW_FSYNC("SET, 1 connection, slow fsync", Requests.SET.withConnections(1)),
     LIMITER("rate limiter script, 50 connections", ScriptRequests.fixedWindow()),
-    SLIDING_WINDOW("sliding window over RESP, 50 connections", Unit.PER_SECOND),
-    SLIDING_WINDOW_REST("sliding window over REST, 50 connections", Unit.PER_SECOND),
-    SESSIONS("page views with a session, 50 connections", Unit.PER_SECOND),
+    SLIDING_WINDOW("sliding window over RESP, 50 connections", Application.SLIDING_WINDOW),
+    SLIDING_WINDOW_REST("sliding window over REST, 50 connections", Application.SLIDING_WINDOW_REST),
+    SESSIONS("page views with a session, 50 connections", Application.SESSIONS),
     LEADERBOARD("ZINCRBY, 50 connections", TypeRequests.leaderboard()),
-    BULLMQ("BullMQ jobs, 50 connections", Unit.PER_SECOND),
-    CACHE("cache lookups under eviction, 50 connections", Unit.PER_SECOND),
+    BULLMQ("BullMQ jobs, 50 connections", Application.BULLMQ),
+    CACHE("cache lookups under eviction, 50 connections", Application.CACHE),
     SET_PIPELINED_OWN("SET, pipeline 16, own generator", Unit.PER_SECOND),
     MIXED_PIPELINED("alternating SET and GET, pipeline 16, own generator", Unit.PER_SECOND),
     SET_ALONE("SET or put, one at a time, p50", Unit.MILLIS),
@@ -105,11 +104,22 @@ public enum Load {
     @SuppressWarnings("ImmutableEnumChecker")
     private final @Nullable Request redisRequest;
 
+    private final @Nullable Application application;
+
     Load(String title, Unit unit) {
+        this(title, unit, null);
+    }
+
+    Load(String title, Application application) {
+        this(title, Unit.PER_SECOND, application);
+    }
+
+    Load(String title, Unit unit, @Nullable Application application) {
         this.title = title;
         this.unit = unit;
         this.request = null;
         this.redisRequest = null;
+        this.application = application;
     }
 
     Load(String title, Request request) {
@@ -122,6 +132,7 @@ public enum Load {
         this.unit = Unit.PER_SECOND;
         this.request = request;
         this.redisRequest = redisRequest;
+        this.application = null;
     }
 
     /** A load of one data type command, titled with the command's name. */
@@ -159,9 +170,7 @@ public enum Load {
 
     /** The application whose requests this load replays, if any. */
     public Optional<Application> application() {
-        return Stream.of(Application.values())
-                .filter(each -> each.name().equals(name()))
-                .findFirst();
+        return Optional.ofNullable(application);
     }
 
     /** Whether wrk generates this load, over HTTP. */

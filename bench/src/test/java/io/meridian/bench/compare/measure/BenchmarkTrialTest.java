@@ -28,6 +28,6 @@ class BenchmarkTrialTest {
 
         assertThat(BenchmarkTrial.candidates(Target.open(1), get, PlanTest.plan(List.of(Row.GET)), false))
                 .extracting(Trial::setting)
-                .containsExactly("1 client thread", "2 client threads");
+                .containsExactly("1 generator thread", "2 generator threads");
     }
 }

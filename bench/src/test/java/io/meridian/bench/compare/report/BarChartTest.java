@@ -28,7 +28,7 @@ class BarChartTest {
     @Test
     void barsAreProportionalWithinEachRowAndShowSettingsAndRatios() throws Exception {
         Document svg = chart(Map.of(
-                Load.SET.of(Peer.MERIDIAN), FigureTest.withSetting(20_000, "1 client thread"),
+                Load.SET.of(Peer.MERIDIAN), FigureTest.withSetting(20_000, "1 generator thread"),
                 Load.SET.of(Peer.VALKEY_REPLICATED), FigureTest.of(40_000),
                 Load.SET_ALONE.of(Peer.MERIDIAN), FigureTest.of(0.1),
                 Load.SET_ALONE.of(Peer.ETCD), FigureTest.of(1)));
@@ -38,7 +38,7 @@ class BarChartTest {
                 .containsExactly("145", "290", "29", "290");
         assertThat(elements(svg, "text"))
                 .extracting(Element::getTextContent)
-                .contains("20.0 k/s (1 client thread)", "Valkey always + 2 replicas", "0.50 ×", "0.10 ×")
+                .contains("20.0 k/s (1 generator thread)", "Valkey always + 2 replicas", "0.50 ×", "0.10 ×")
                 .filteredOn(text -> text.endsWith("(lower is better)"))
                 .hasSize(1);
     }

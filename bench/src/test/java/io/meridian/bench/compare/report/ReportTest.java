@@ -148,14 +148,15 @@ class ReportTest {
 
     @Test
     void showsEachSystemsSettingAndSkipsUnselectedPeers() {
-        figures.put(Load.GET.of(Peer.MERIDIAN), FigureTest.withSetting(100_000, "2 client threads"));
-        figures.put(Load.GET.of(Peer.VALKEY_EVERYSEC), FigureTest.withSetting(80_000, "1 client thread"));
+        figures.put(Load.GET.of(Peer.MERIDIAN), FigureTest.withSetting(100_000, "2 generator threads"));
+        figures.put(Load.GET.of(Peer.VALKEY_EVERYSEC), FigureTest.withSetting(80_000, "1 generator thread"));
 
         Report report = new Report(PlanTest.plan(List.of(Row.GET), "valkey"), figures, Map.of());
 
         assertThat(report.passes()).isTrue();
         assertThat(report.markdown(""))
-                .contains("| 100.0 k/s (2 client threads) | Valkey everysec 80.0 k/s (1 client thread) | 1.25 × |")
+                .contains(
+                        "| 100.0 k/s (2 generator threads) | Valkey everysec 80.0 k/s (1 generator thread) | 1.25 × |")
                 .doesNotContain("Redis");
     }
 
