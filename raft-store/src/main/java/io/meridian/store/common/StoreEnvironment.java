@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * @param diskWork runs the periodic work that blocks on the disk, which may hang
  * @param spaceWork detects a filling disk in time, even while {@code diskWork} is stuck in a slow write
  * @param background writes snapshots
- * @param isWarm whether the JVM has compiled enough of its code to take over from a leader that has
+ * @param isWarm whether the JIT warm-up has ended
  */
 public record StoreEnvironment(
         NodeClock clock,

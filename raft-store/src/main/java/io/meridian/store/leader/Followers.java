@@ -105,12 +105,12 @@ public final class Followers {
         return caughtUp.contains(configuration.replicaOn(name));
     }
 
-    /** Records a node's report that it could accept writes as soon as it is elected. */
+    /** Records that a node could accept writes as soon as it is elected, and is not colder than this one. */
     public void onReady(String name, long nowNanos) {
         readyNanos.put(name, nowNanos);
     }
 
-    /** Whether a node has reported that within an election timeout. One that has the log may still be applying it. */
+    /** Whether that was recorded within an election timeout. One that has the log may still be applying it. */
     boolean isReady(String name) {
         Long reported = readyNanos.get(name);
         return reported != null && tickedNanos - reported < timeoutNanos / TIMEOUT_TIMEOUTS;

@@ -74,15 +74,15 @@ final class HomeReturn {
         if (!leader.isEmpty()) {
             countLosses(areTogether.test(leader, home), nowNanos);
         }
-        Optional<String> ready = Stream.concat(Stream.of(home), voters.stream())
+        Optional<String> candidate = Stream.concat(Stream.of(home), voters.stream())
                 .filter(voter -> leader.equals(self) && areTogether.test(voter, home) && isCaughtUp.test(voter))
                 .sorted(Comparator.comparing(voter -> !isReady.test(voter)))
                 .findFirst();
         followedNanos = leader.equals(self) ? followedNanos : nowNanos;
-        unstableNanos = ready.isPresent() ? unstableNanos : nowNanos;
+        unstableNanos = candidate.isPresent() ? unstableNanos : nowNanos;
         // If the home has kept up since the election, only its leader has failed, or an operator has moved the home.
         boolean wasNeverAway = losses == 0 || (losses == 1 && unstableNanos - followedNanos < timeoutNanos);
-        return ready.filter(_ -> wasNeverAway || nowNanos - unstableNanos >= stableNanos(losses - 1));
+        return candidate.filter(_ -> wasNeverAway || nowNanos - unstableNanos >= stableNanos(losses - 1));
     }
 
     private void countLosses(boolean isAtHome, long nowNanos) {

@@ -114,6 +114,7 @@ public final class LeaderTransfer {
                 peerDisks,
                 context.transport()::isConnected,
                 followers::keepsUp,
+                followers::isReady,
                 voter -> raft.acknowledgedIndex(raft.configuration().replicaOn(voter)));
         return new LeaderTransfer(
                 raft.configuration().desired().group(),

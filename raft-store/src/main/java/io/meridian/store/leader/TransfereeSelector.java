@@ -19,6 +19,7 @@ final class TransfereeSelector {
     private final PeerDisks peerDisks;
     private final Predicate<String> isRunning;
     private final Predicate<String> keepsUp;
+    private final Predicate<String> isReady;
     private final ToLongFunction<String> acknowledged;
 
     /**
@@ -35,6 +36,7 @@ final class TransfereeSelector {
      * @param isRunning whether a node is running. Its voter may lag far behind, or not hear from this leader because
      *     the leader's disk hangs, and still follow the next one
      * @param keepsUp whether a node's voter keeps up; see {@link Followers}
+     * @param isReady see {@link Followers#isReady}
      * @param acknowledged the highest index that a node's replica is known to have; 0 for none
      */
     TransfereeSelector(
@@ -45,6 +47,7 @@ final class TransfereeSelector {
             PeerDisks peerDisks,
             Predicate<String> isRunning,
             Predicate<String> keepsUp,
+            Predicate<String> isReady,
             ToLongFunction<String> acknowledged) {
         this.others = others;
         this.preferred = preferred;
@@ -53,6 +56,7 @@ final class TransfereeSelector {
         this.peerDisks = peerDisks;
         this.isRunning = isRunning;
         this.keepsUp = keepsUp;
+        this.isReady = isReady;
         this.acknowledged = acknowledged;
     }
 
@@ -79,6 +83,7 @@ final class TransfereeSelector {
                 // A node that will soon be low on space is chosen only as a last resort.
                 .max(Comparator.<String, Boolean>comparing(node -> !peerDisks.shouldNotLead(node))
                         .thenComparing(node -> !isRemote.test(node))
+                        .thenComparing(isReady::test)
                         .thenComparingLong(acknowledged));
     }
 

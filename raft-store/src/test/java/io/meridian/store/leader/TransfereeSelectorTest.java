@@ -21,6 +21,7 @@ final class TransfereeSelectorTest {
     private final PeerDisks peerDisks = new PeerDisks();
     private final Set<String> there = new HashSet<>(List.of("b", "c", "d"));
     private final Set<String> keepUp = new HashSet<>(there);
+    private final Set<String> ready = new HashSet<>();
 
     /** A threshold at which the disk has too little space for writes, but enough for a voter. */
     private long low() {
@@ -46,6 +47,7 @@ final class TransfereeSelectorTest {
                 peerDisks,
                 there::contains,
                 keepUp::contains,
+                ready::contains,
                 node -> node.equals("b") ? 9 : 10);
     }
 
@@ -60,6 +62,16 @@ final class TransfereeSelectorTest {
         assertThat(succession.best()).contains("d");
         peerDisks.update("d", true, true, false);
         assertThat(succession.best()).isEmpty();
+    }
+
+    @Test
+    void aReadyVoterIsChosenBeforeOneWithALongerLog() throws Exception {
+        TransfereeSelector succession = succession(Optional.empty(), new DiskSpace(directory, 0));
+        assertThat(succession.best()).contains("c");
+
+        ready.add("b");
+
+        assertThat(succession.best()).contains("b");
     }
 
     @Test
