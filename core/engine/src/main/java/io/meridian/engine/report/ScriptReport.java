@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The commands that a script called, for MONITOR, client tracking, ACL LOG and statistics.
+ * The commands that a script called, for MONITOR, client tracking, ACL LOG and statistics. {@link CallRecorder}
+ * encodes it directly, because only the client's node needs this object.
  *
  * <p>The script may run on another node than its client's, so the report travels with the reply and the client's node
  * strips it. It is never stored. Both travel as a {@link Reply.Push} of a null array, the reply and the encoded report;
