@@ -80,7 +80,7 @@ final class ServerCommand implements Callable<Integer> {
         for (Problem warning : loaded.warnings()) {
             LOG.warn("configuration: {}", warning);
         }
-        JitWarmUp.start();
+        JitWarmUp.markCold();
         Node node = Node.start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
         G1Trimmer.install(node::dataBytes);
@@ -91,6 +91,7 @@ final class ServerCommand implements Callable<Integer> {
                 config.cluster(),
                 Version.text(),
                 node.endpoints());
+        JitWarmUp.watch(() -> node.health().ready().isHealthy());
         new CountDownLatch(1).await(); // the shutdown hook does the rest
         return ExitCode.OK;
     }

@@ -152,7 +152,8 @@ final class Settings {
             "regions.<region>.leader",
             SettingType.NAME,
             "The preferred leader of the region's groups in which it votes. Another leader transfers "
-                    + "leadership to it once it has been caught up for a while. If unset, any voter may lead, "
+                    + "leadership to it once it has been caught up for a while, and has warmed up. "
+                    + "If unset, any voter may lead, "
                     + "and the leaders of several groups are spread over the nodes.");
 
     static final Setting<Integer> REGION_GROUPS = TABLE.optional(

@@ -7,14 +7,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports when the optimizing JIT compiler (C2) has finished its first work (ADR 0099).
  *
- * <p>It needs Linux. Elsewhere, and in a process that has not started it, the JVM counts as warm.
+ * <p>It needs Linux. Elsewhere, and in a process that does not use this class, the JVM counts as warm.
  */
 public final class JitWarmUp {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JitWarmUp.class);
 
     private static final Duration PERIOD = Duration.ofMillis(500);
 
@@ -30,16 +35,24 @@ public final class JitWarmUp {
 
     private JitWarmUp() {}
 
-    /** Whether the compiler has become idle once, or a minute has passed. */
+    /** Whether the compiler has become idle on a ready node, or a minute has passed. */
     public static boolean isOver() {
         return isOver;
     }
 
-    public static void start() {
+    /** Call it before the node contacts its peers, and {@link #watch} once it has started. */
+    public static void markCold() {
         isOver = false;
+    }
+
+    /** Watches the compiler. Until the node is ready, an idle compiler only shows that the node is waiting. */
+    public static void watch(BooleanSupplier isReady) {
+        LOG.info(
+                "warming up for at most a minute; meanwhile, warm leaders do not hand their leadership back to this node");
         Thread.ofPlatform().daemon().name("jit-warm-up").start(() -> {
             try {
-                watch();
+                awaitIdle(isReady);
+                LOG.info("the warm-up has ended");
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -48,7 +61,7 @@ public final class JitWarmUp {
         });
     }
 
-    private static void watch() throws InterruptedException {
+    private static void awaitIdle(BooleanSupplier isReady) throws InterruptedException {
         // The JVM adds further compiler threads only while these are busy.
         List<File> threads = Stream.ofNullable(new File("/proc/self/task").listFiles())
                 .flatMap(Stream::of)
@@ -58,7 +71,9 @@ public final class JitWarmUp {
         int idle = 0;
         for (int sample = 0; !threads.isEmpty() && idle < IDLE_SAMPLES && sample < SAMPLES_MAX; sample++) {
             Thread.sleep(PERIOD);
-            idle = threads.stream().anyMatch(thread -> statOf(thread).contains(NAME + "R")) ? 0 : idle + 1;
+            boolean isCompiling =
+                    threads.stream().anyMatch(thread -> statOf(thread).contains(NAME + "R"));
+            idle = isCompiling || !isReady.getAsBoolean() ? 0 : idle + 1;
         }
     }
 

@@ -35,18 +35,30 @@ final class JitWarmUpTest {
                 .isEqualTo("cold");
     }
 
+    @Test
+    @Tag("long")
+    void aJvmIsColdUntilItsNodeIsReady() {
+        assertThat(stateWithin(Duration.ofSeconds(8), "-Dwaiting=true")).isEqualTo("cold");
+    }
+
     private static String stateWithin(Duration time, String... options) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(options));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Probe.class.getName(), time.toString()));
-        return Program.run(command, Map.of()).output().lines().toList().getLast();
+        return Program.run(command, Map.of())
+                .output()
+                .lines()
+                .filter(line -> line.matches("warm|cold"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Gives the compiler some work, and prints the JVM's state. */
     static final class Probe {
         public static void main(String[] args) throws InterruptedException {
-            JitWarmUp.start();
+            JitWarmUp.markCold();
+            JitWarmUp.watch(() -> !Boolean.getBoolean("waiting"));
             System.out.println(IntStream.range(0, 1_000_000)
                     .mapToObj(Integer::toString)
                     .mapToInt(String::length)
