@@ -114,7 +114,7 @@ public final class LeaderTransfer {
                 peerDisks,
                 context.transport()::isConnected,
                 followers::keepsUp,
-                followers::isReady,
+                voter -> followers.isCaughtUp(voter) && followers.isReady(voter),
                 voter -> raft.acknowledgedIndex(raft.configuration().replicaOn(voter)));
         return new LeaderTransfer(
                 raft.configuration().desired().group(),

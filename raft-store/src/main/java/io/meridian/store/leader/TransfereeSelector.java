@@ -36,7 +36,7 @@ final class TransfereeSelector {
      * @param isRunning whether a node is running. Its voter may lag far behind, or not hear from this leader because
      *     the leader's disk hangs, and still follow the next one
      * @param keepsUp whether a node's voter keeps up; see {@link Followers}
-     * @param isReady see {@link Followers#isReady}
+     * @param isReady whether a node's voter is both caught up and {@linkplain Followers#isReady ready}
      * @param acknowledged the highest index that a node's replica is known to have; 0 for none
      */
     TransfereeSelector(
