@@ -70,9 +70,9 @@ public final class LoopContext {
         loop.readEnded();
     }
 
-    /** Runs the action on the loop's thread; may be called from any thread. */
+    /** Runs the action on the loop's thread; may be called from any thread. A stopped loop rejects it. */
     public void run(Runnable action) {
-        loop.run(action);
+        loop.runOrReject(action);
     }
 
     Loop loop() {

@@ -4,6 +4,7 @@ package io.meridian.router.common;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -72,8 +73,19 @@ public final class Loop {
         actions.clear();
     }
 
-    /** Runs the action on the loop's thread. */
+    /** Runs the action on the loop's thread, or drops it if the loop has stopped, and its sessions with it. */
     public void run(Runnable action) {
+        try {
+            runOrReject(action);
+        } catch (RejectedExecutionException rejected) {
+            if (!executor.isShutdown()) {
+                throw rejected;
+            }
+        }
+    }
+
+    /** Like {@link #run}, but a stopped loop throws RejectedExecutionException. */
+    public void runOrReject(Runnable action) {
         executor.execute(action);
     }
 
