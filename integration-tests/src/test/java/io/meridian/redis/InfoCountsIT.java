@@ -135,6 +135,21 @@ final class InfoCountsIT {
     }
 
     @Test
+    void theTotalIncludesTheCommandsThatScriptsCall() {
+        try (RedisServer redis = RedisServer.start();
+                Client oracle = new Client(redis.connect(2));
+                Client client = cluster.client("us-1")) {
+            assertThat(commandsOfScript(client)).isEqualTo(commandsOfScript(oracle));
+        }
+    }
+
+    private static long commandsOfScript(Client client) {
+        long before = count(client, "total_commands_processed");
+        client.run("EVAL 'for i = 1, 50 do redis.call(ARGV[1], KEYS[1]) end' 1 counter INCR");
+        return count(client, "total_commands_processed") - before;
+    }
+
+    @Test
     void rejectedConnectionsAreCounted() throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try (Client client = cluster.client("eu-1")) {

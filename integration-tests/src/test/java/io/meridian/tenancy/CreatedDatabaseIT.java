@@ -78,6 +78,8 @@ class CreatedDatabaseIT {
             assertThat(Long.parseLong(field(own, "used_memory"))).isBetween(1L, 100_000L);
             assertThat(field(own, "connected_clients")).isEqualTo("1");
             assertThat(Long.parseLong(field(own, "total_commands_processed"))).isBetween(1L, 9L);
+            own.run("EVAL 'for i = 1, 50 do redis.call(ARGV[1], KEYS[1]) end' 1 k GET");
+            assertThat(Long.parseLong(field(own, "total_commands_processed"))).isBetween(51L, 61L);
             assertThat(own.run("INFO everything"))
                     .contains("redis_version:", "loading:0", "role:master", "db0:keys=1")
                     .doesNotContain(

@@ -83,7 +83,7 @@ public final class RedisBenchmark {
     /** The number of commands that the server has processed. */
     private static long commands(RespClient client, Shape shape) throws IOException {
         if (shape.args().getFirst().equals("EVALSHA")) {
-            // The total of Redis and Valkey includes the commands that scripts call.
+            // The total includes the commands that scripts call.
             Matcher calls =
                     SCRIPT_CALLS.matcher(client.call("INFO", "commandstats").orElse(""));
             return calls.find() ? Long.parseLong(calls.group(1)) : 0;

@@ -184,6 +184,7 @@ public final class ScriptCalls {
         }
         ScriptReport report = attached.get();
         for (ScriptReport.Count count : report.counts()) {
+            quota.traffic().ranInScript(count.calls());
             context.commands().named(count.command()).ifPresent(called -> counters.ranInScript(called.spec(), count));
         }
         if (request.wantsLines()) {

@@ -25,6 +25,7 @@ public final class Traffic {
     private final AtomicLong writeCommands = new AtomicLong();
     private final AtomicLong otherCommands = new AtomicLong();
     private final AtomicLong scriptCommands = new AtomicLong();
+    private final AtomicLong callsInScripts = new AtomicLong();
     private final AtomicLong consumedRecords = new AtomicLong();
     private final AtomicLong consumedBytes = new AtomicLong();
     private final Activity activity = new Activity();
@@ -57,6 +58,11 @@ public final class Traffic {
             add(scriptCommands, 1);
         }
         activity.count(ActivityCounts.COMMANDS + spec.id(), 1);
+    }
+
+    /** Counts commands that a script called. */
+    public void ranInScript(long calls) {
+        add(callsInScripts, calls);
     }
 
     /** Counts reads and bytes that an edge node has exchanged with its clients. */
@@ -101,6 +107,7 @@ public final class Traffic {
                 writeCommands.getAcquire(),
                 otherCommands.getAcquire(),
                 scriptCommands.getAcquire(),
+                callsInScripts.getAcquire(),
                 consumedRecords.getAcquire(),
                 consumedBytes.getAcquire());
     }
@@ -111,6 +118,7 @@ public final class Traffic {
      * @param reads the number of socket reads
      * @param writes the number of socket writes
      * @param scriptCommands the read and write commands that run a script or function
+     * @param callsInScripts the commands that those called, which no quota counts
      * @param consumedBytes the size of the consumed records, which is also part of the written bytes
      */
     public record Sum(
@@ -122,9 +130,10 @@ public final class Traffic {
             long writeCommands,
             long otherCommands,
             long scriptCommands,
+            long callsInScripts,
             long consumedRecords,
             long consumedBytes) {
-        public static final Sum NOTHING = new Sum(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+        public static final Sum NOTHING = new Sum(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
         public Sum plus(Sum other) {
             return new Sum(
@@ -136,6 +145,7 @@ public final class Traffic {
                     writeCommands + other.writeCommands,
                     otherCommands + other.otherCommands,
                     scriptCommands + other.scriptCommands,
+                    callsInScripts + other.callsInScripts,
                     consumedRecords + other.consumedRecords,
                     consumedBytes + other.consumedBytes);
         }

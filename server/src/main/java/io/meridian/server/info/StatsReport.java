@@ -62,12 +62,13 @@ final class StatsReport {
     StatsReport(Supplier<List<Replica>> replicas, Counters counters, Supplier<Traffic.Sum> traffic, NodeClock clock) {
         this.clock = clock;
         this.replicas = replicas;
-        this.commands = new RateSampler(counters::calls);
+        LongSupplier processed = () -> counters.calls() + traffic.get().callsInScripts();
+        this.commands = new RateSampler(processed);
         this.input = new RateSampler(() -> traffic.get().readBytes());
         this.output = new RateSampler(() -> traffic.get().writtenBytes());
         this.counts = List.of(
                 new Count("total_connections_received", counters::accepted),
-                new Count("total_commands_processed", counters::calls),
+                new Count("total_commands_processed", processed),
                 new Count("total_net_input_bytes", () -> traffic.get().readBytes()),
                 new Count("total_net_output_bytes", () -> traffic.get().writtenBytes()),
                 count("rejected_connections", counters, Incident.REJECTED_CONNECTION),

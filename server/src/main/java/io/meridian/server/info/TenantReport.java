@@ -99,7 +99,7 @@ final class TenantReport {
     private Totals totals(int database) {
         Traffic.Sum sum = router.get().traffic(database);
         return new Totals(
-                sum.readCommands() + sum.writeCommands() + sum.otherCommands(),
+                sum.readCommands() + sum.writeCommands() + sum.otherCommands() + sum.callsInScripts(),
                 sum.readBytes(),
                 sum.writtenBytes(),
                 router.get().quotas().refusals(database));
