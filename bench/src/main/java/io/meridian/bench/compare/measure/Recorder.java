@@ -30,7 +30,9 @@ public final class Recorder {
     private static final int SLICES_MAX = 24;
     private static final int STALLED_SLICES_MAX = Plan.SLICES_MIN - 1;
     private static final double SPEEDUP_MIN = 1.02;
-    private static final int TRIES = 3;
+    /** A hypervisor steals time in bursts, which can outlast many short measurements. */
+    static final int TRIES = 30;
+
     private static final int ROUNDS_MIN = 3;
     /** An unmeasured run before each turn, because a system is slow right after being idle. */
     private static final Duration LEAD_IN = Duration.ofMillis(500);
@@ -115,7 +117,7 @@ public final class Recorder {
     }
 
     /**
-     * Runs a load once, repeating it if other processes disturbed it; throws NoisyMachineException after three tries.
+     * Runs a load once, repeating it if other processes disturbed it; throws NoisyMachineException if that persists.
      *
      * @param run how to run the trial
      */
@@ -149,7 +151,7 @@ public final class Recorder {
         return sample(load, servers, trial, () -> trial.run(time));
     }
 
-    /** Runs a measurement until other processes do not disturb it; throws NoisyMachineException after three tries. */
+    /** Runs a measurement until other processes do not disturb it; throws NoisyMachineException if that persists. */
     public <T> Measured<T> undisturbed(Collection<Long> servers, Measurement<T> measurement)
             throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {

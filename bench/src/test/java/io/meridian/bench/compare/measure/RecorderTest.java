@@ -39,13 +39,13 @@ class RecorderTest {
     }
 
     @Test
-    void givesUpAfterThreeDisturbedTries() {
+    void givesUpIfTheDisturbancePersists() {
         Recorder recorder = recorder(false);
 
         assertThat(recorder.accepts(QUIET, 1)).isTrue();
         assertThat(recorder.accepts(NOISY, 1)).isFalse();
-        assertThat(recorder.accepts(NOISY, 2)).isFalse();
-        assertThatThrownBy(() -> recorder.accepts(NOISY, 3))
+        assertThat(recorder.accepts(NOISY, Recorder.TRIES - 1)).isFalse();
+        assertThatThrownBy(() -> recorder.accepts(NOISY, Recorder.TRIES))
                 .isInstanceOf(NoisyMachineException.class)
                 .hasMessageContaining("0.50 cores");
         assertThat(recorder.isDisturbed()).isFalse();
