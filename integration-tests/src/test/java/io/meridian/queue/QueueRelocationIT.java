@@ -9,6 +9,7 @@ import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.ManagementClient;
 import io.meridian.cluster.Operator;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.store.Replica;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.testkit.Await;
@@ -283,9 +284,11 @@ final class QueueRelocationIT {
     void aReplicaThatGotTheQueueInASnapshotAgreesAndDeliversIt() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS), folder);
                 Operator operator = new Operator(cluster)) {
+            Replica leader = cluster.replica("ap-1", "ap");
+            // The queue needs the level, which does not rise while a node is down.
+            Await.until("the feature level is raised", () -> leader.featureLevel() >= FeatureLevels.LEVEL_3);
             cluster.stop("eu-1");
             QueueClient queue = queueAt(cluster, "ap-1");
-            Replica leader = cluster.replica("ap-1", "ap");
             Set<String> bodies = new HashSet<>();
             assertThat(queue.post("/v2/meridian/pause", "").status()).isLessThan(300);
             long missedIndex = leader.appliedIndex();
