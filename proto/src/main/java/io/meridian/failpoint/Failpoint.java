@@ -8,5 +8,8 @@ public enum Failpoint {
     /** While armed, the disk seems to have too little space for writes, but enough for removals. */
     DISK_LOW,
     /** While armed, the disk seems to have too little space even for removals. */
-    DISK_EXHAUSTED
+    DISK_EXHAUSTED,
+
+    /** While armed, values of any size and database go cold at random. */
+    VALUES_GO_COLD
 }

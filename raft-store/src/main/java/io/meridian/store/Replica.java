@@ -255,7 +255,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         this.reads = new ReplicaReads(
                 context, group, state, freshness, clock, members, offline, readIndexes, newest, counters);
         this.offers = new SnapshotOffers(
-                context, folder, sleep.folder(), snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
+                context, folder, sleep, snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
         applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
         sleep.resignWith(this::stepDown);
     }
@@ -786,7 +786,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         sleeperExpiry.tick();
         segments.repair().tick();
         raft.guard().releaseApplied();
-        if (snapshots.needsEntry()) {
+        if (snapshots.needsEntry() || sleep.cold().isRecoveryDue()) {
             freshnessAnswers.unstall();
         }
     }

@@ -3,6 +3,7 @@ package io.meridian.store;
 
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SnapshotExpansion;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.segment.Segment;
@@ -10,6 +11,7 @@ import io.meridian.store.backup.HeldSegments;
 import io.meridian.store.backup.Position;
 import io.meridian.store.backup.RecoveredSegments;
 import io.meridian.store.backup.Source;
+import io.meridian.store.cold.HeldColdFiles;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.DiskSpace;
@@ -174,14 +176,42 @@ public final class ReplicaSource implements Source {
         long snapshotIndex = folder.newestSnapshot();
         Path file = folder.snapshot().resolve("snapshot_" + snapshotIndex).resolve(SnapshotFiles.FILE);
         List<SleepingKeys> stubs = SnapshotFiles.sleepers(file, state.read(GroupState::commands));
-        long bytes = Files.size(file);
-        InputStream snapshot = new HeldSnapshot(file, snapshotIndex);
+        boolean isLinked;
+        try (InputStream in = Files.newInputStream(file)) {
+            isLinked = SnapshotExpansion.isNeededFor(in);
+        }
+        long bytes = isLinked ? 0 : Files.size(file);
+        InputStream snapshot = isLinked ? expanded(file, snapshotIndex) : new HeldSnapshot(file, snapshotIndex);
         Sleepers sleepers = new HeldSleepers(stubs, file, snapshotIndex);
         try {
             return withDigest(snapshot, sleepers, bytes, snapshotIndex);
         } catch (IOException | RuntimeException failed) {
             snapshot.close();
             sleepers.close();
+            throw failed;
+        }
+    }
+
+    /** A backup holds the cold values themselves, so that it has no garbage, and does not depend on the replica. */
+    private InputStream expanded(Path file, long index) throws IOException {
+        InputStream linked = new HeldSnapshot(file, index);
+        try {
+            HeldColdFiles cold = replica.sleep()
+                    .cold()
+                    .folder()
+                    .hold(
+                            ReplicaFolder.snapshotIn(folder.snapshot(), index),
+                            context.commands().values());
+            return new FilterInputStream(new SnapshotExpansion(linked, cold)) {
+                @Override
+                public void close() throws IOException {
+                    try (cold) {
+                        super.close();
+                    }
+                }
+            };
+        } catch (IOException failed) {
+            linked.close();
             throw failed;
         }
     }

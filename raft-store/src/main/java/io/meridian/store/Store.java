@@ -5,6 +5,7 @@ import io.grpc.BindableService;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.failpoint.Failpoint;
 import io.meridian.failpoint.Failpoints;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.Membership;
@@ -129,7 +130,14 @@ public final class Store implements AutoCloseable {
         this.spaceWork = new PeriodicTask(environment.spaceWork(), diskMonitor::checkSpace);
         this.probe = new StalenessProbe(transport.self(), channels, transport.regions(), environment, disk, replicas);
         this.sleep = new SleepScheduler(
-                options.node(), commands.values(), disk, () -> memoryRules().bytesMax(), walkMemory::heapBytes, clock);
+                options.node(),
+                commands.values(),
+                disk,
+                () -> memoryRules().bytesMax(),
+                walkMemory::heapBytes,
+                clock,
+                environment.random());
+        sleep.cold().enableFor(database -> memoryRules().hasColdValues(database));
         this.memory = new MemoryBudget(
                 MemoryRules.of(options.tuning().memoryBytesMax()),
                 () -> memoryBytes() - sleep.reclaimableBytes(),
@@ -499,7 +507,10 @@ public final class Store implements AutoCloseable {
             var _ = replica.state().readCounters(group -> {
                 group.databases().forEach(database -> {
                     if (group.memoryBytes(database) > 0 && group.residency().stubOf(database) == null) {
-                        bytes.merge(database, group.memoryBytes(database), Long::sum);
+                        bytes.merge(
+                                database,
+                                group.memoryBytes(database) - group.coldValues().offloadableBytes(database),
+                                Long::sum);
                     }
                 });
                 return bytes;
@@ -565,6 +576,9 @@ public final class Store implements AutoCloseable {
         long shrunkBytesMax = memory.shrunkBytesMax(peaks, replicas.size());
         for (Replica replica : replicas.values()) {
             Callbacks.run(() -> replica.diskTick(shrunkBytesMax));
+            if (failpoints.reach(Failpoint.VALUES_GO_COLD)) {
+                replica.sleep().cold().force(context.random()::nextBoolean);
+            }
         }
         try {
             // Any level persisted here is already required of peers.

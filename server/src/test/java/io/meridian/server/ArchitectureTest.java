@@ -46,7 +46,7 @@ final class ArchitectureTest {
 
             engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
             engine.database engine.topic.model engine.placement engine.queue.model engine.usage
-            engine.script engine.part engine.packed engine.keyspace engine.option engine.command
+            engine.script engine.part engine.packed engine.cold engine.query engine.keyspace engine.option engine.command
             engine.topic.capture engine.topic engine.topic.redis engine.topic.saved engine.queue
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
@@ -64,9 +64,9 @@ final class ArchitectureTest {
             metadata.scram metadata.limit metadata
 
             store.time store.timer store.lock store.memory store.log store.files store.identity store.wire
-            store.peer store.transport store.segment store.segment.repair store.common store.disk store.backup
+            store.peer store.transport store.segment store.segment.repair store.common store.disk store.cold store.backup
             store.lost store.handoff store.logstorage
-            store.propose store.state store.sleep store.expiry store.eviction store.snapshot store.raft store.read
+            store.propose store.state store.spill store.sleep store.expiry store.eviction store.snapshot store.raft store.read
             store.membership store.leader store.legacy store
 
             router.audit router.trace router.token router.budget router.common router.stats router.listener
@@ -497,6 +497,8 @@ final class ArchitectureTest {
                         "io.meridian.engine.script..",
                         "io.meridian.engine.part..",
                         "io.meridian.engine.packed..",
+                        "io.meridian.engine.cold..",
+                        "io.meridian.engine.query..",
                         "io.meridian.engine.keyspace..",
                         "io.meridian.engine.option..",
                         "io.meridian.engine.collection..",
@@ -522,6 +524,8 @@ final class ArchitectureTest {
                         "io.meridian.engine.script..",
                         "io.meridian.engine.part..",
                         "io.meridian.engine.packed..",
+                        "io.meridian.engine.cold..",
+                        "io.meridian.engine.query..",
                         "io.meridian.engine.keyspace..",
                         "io.meridian.engine.option..",
                         "io.meridian.engine.collection..",

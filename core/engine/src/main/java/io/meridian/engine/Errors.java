@@ -100,6 +100,10 @@ public final class Errors {
     /** The result of a read that needs the keys of a sleeping database. Its caller wakes the database and retries. */
     public static final Reply.Failure ASLEEP = FailureKind.LOADING.failure("the database is asleep on this node");
 
+    /** The result of a read whose value is cold, and damaged or missing on this replica. Another one may have it. */
+    public static final Reply.Failure VALUE_UNREADABLE =
+            FailureKind.MISCONF.failure("a cold value cannot be read from the node's disk; see the node's log");
+
     /**
      * The reply to a stream command whose key names a partition. Only scripts and transactions see it: otherwise the
      * client's node then reads the records from their files.

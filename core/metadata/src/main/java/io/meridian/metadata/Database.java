@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param maxMemoryPolicy its eviction policy; empty for the nodes' policy
  * @param quota the limits for its clients
  * @param sleepAfter how long it must be idle before it leaves memory, or zero for never; empty for the default
+ * @param coldValues whether its values may go to disk; empty for the default
  * @param record empty for a configured database
  */
 public record Database(
@@ -43,6 +44,7 @@ public record Database(
         AccessPolicy access,
         TimeLimits time,
         Optional<Duration> sleepAfter,
+        Optional<Boolean> coldValues,
         Optional<DatabaseRecord> record) {
     public Database {
         Names.require(name);
@@ -77,6 +79,7 @@ public record Database(
                 AccessPolicy.OPEN,
                 TimeLimits.NONE,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -104,6 +107,7 @@ public record Database(
                 AccessPolicy.of(record),
                 TimeLimits.of(limits),
                 ifSet(limits.hasSleepAfterMillis(), Duration.ofMillis(limits.getSleepAfterMillis())),
+                ifSet(limits.hasColdValues(), limits.getColdValues()),
                 Optional.of(record));
     }
 

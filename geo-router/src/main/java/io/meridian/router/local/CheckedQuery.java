@@ -9,7 +9,8 @@ import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.TokenCheck;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.keyspace.LongQueryException;
+import io.meridian.engine.query.CacheMisses;
+import io.meridian.engine.query.LongQueryException;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Environment;
 import java.util.Objects;
@@ -34,6 +35,7 @@ public final class CheckedQuery implements Query {
     private long tokenGeneration = Provenance.NONE;
     private boolean mustBeShort;
     private boolean isLong;
+    private @Nullable CacheMisses cacheMisses;
     private boolean isLocked;
     private boolean isAsleep;
     private boolean isTooStale;
@@ -117,6 +119,12 @@ public final class CheckedQuery implements Query {
         return isLong;
     }
 
+    /** The cold values with which the last query would not have been {@linkplain #isLong long}; otherwise null. */
+    @Nullable
+    CacheMisses cacheMisses() {
+        return isLong ? cacheMisses : null;
+    }
+
     /** Whether the last query did not run because the applier held the group's lock. */
     boolean isLocked() {
         return isLocked;
@@ -154,8 +162,8 @@ public final class CheckedQuery implements Query {
         replica = null;
         // The keys may have moved to this group in an entry that the replica has not applied yet. Or the replica was
         // removed from this node after the caller checked it.
-        boolean isElsewhere =
-                reply instanceof Reply.Failure && (reply.equals(Errors.KEYS_MOVING) || !source.isReadable());
+        boolean isElsewhere = reply instanceof Reply.Failure
+                && (reply.equals(Errors.KEYS_MOVING) || reply.equals(Errors.VALUE_UNREADABLE) || !source.isReadable());
         return isLong || isAsleep || isTooStale || isElsewhere || (metUnsettled && !consistency.isEventual())
                 ? null
                 : reply;
@@ -190,15 +198,26 @@ public final class CheckedQuery implements Query {
         }
         long startNanos = isTimed ? environment.stopwatchNanos() : 0;
         try {
-            return Objects.requireNonNull(query).on(keys);
+            Reply reply = Objects.requireNonNull(query).on(keys);
+            return keys.cacheMisses() == null ? reply : abort(keys.cacheMisses());
         } catch (LongQueryException _) {
-            isLong = true;
-            return Reply.NIL;
+            return abort(null);
+        } catch (RuntimeException failed) {
+            if (keys.cacheMisses() == null) {
+                throw failed;
+            }
+            return abort(keys.cacheMisses());
         } finally {
             metUnsettled = keys.sawUnconfirmedExpiry();
             if (isTimed) {
                 nanos = environment.stopwatchNanos() - startNanos;
             }
         }
+    }
+
+    private Reply abort(@Nullable CacheMisses misses) {
+        isLong = true;
+        cacheMisses = misses;
+        return Reply.NIL;
     }
 }

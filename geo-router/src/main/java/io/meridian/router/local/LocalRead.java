@@ -7,6 +7,7 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.lock.LockPause;
+import io.meridian.engine.query.CacheMisses;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.Consistency;
 import java.util.concurrent.Executor;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public record LocalRead(LongReads longReads, Replica replica, int database, int number, Query query) {
     /** How often a read wakes its database, which falls asleep again at once only if memory is very short. */
     private static final int WAKES_MAX = 10;
+
+    /** How often a read has its cold values cached. If it still misses some, it reads them as a long query. */
+    private static final int LOADS_MAX = 2;
 
     private static final String KEEPS_SLEEPING = "the database keeps falling asleep for lack of memory";
 
@@ -45,7 +49,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
          */
         boolean shouldContinue();
 
-        /** Called when the query waits for the group's lock or for its database to wake. It runs right afterwards. */
+        /** Called when the query waits for the group's lock or for the disk. It runs right afterwards. */
         default void waitsForLock() {}
 
         /** Whether the result is still needed. Called on the long-read thread before the query starts. */
@@ -71,7 +75,12 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
 
     /** The outcome of one run of the query. */
     private record Run(
-            @Nullable Reply reply, Replica.ReadPosition shown, long nanos, boolean isLong, boolean isAsleep) {}
+            @Nullable Reply reply,
+            Replica.ReadPosition shown,
+            long nanos,
+            boolean isLong,
+            boolean isAsleep,
+            @Nullable CacheMisses misses) {}
 
     /** A read of the current state. Its steps run one after another, on various threads. */
     private final class CurrentRead {
@@ -79,6 +88,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
         private final Executor completionExecutor;
         private final Completion completion;
         private int wakes;
+        private int loads;
 
         CurrentRead(Consistency level, Executor completionExecutor, Completion completion) {
             this.level = level;
@@ -103,12 +113,15 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
 
         private Run outcome(@Nullable Reply reply, CheckedQuery checked, long appliedBefore) {
             Replica.ReadPosition shown = replica.readPosition(database, appliedBefore, checked.stalenessMillis());
-            return new Run(reply, shown, checked.nanos(), checked.isLong(), checked.isAsleep());
+            return new Run(reply, shown, checked.nanos(), checked.isLong(), checked.isAsleep(), checked.cacheMisses());
         }
 
         private void proceed(Run firstTry) {
             if (!firstTry.isLong) {
                 complete(firstTry);
+            } else if (firstTry.misses != null && loads++ < LOADS_MAX) {
+                completion.waitsForLock();
+                firstTry.misses.load(() -> completionExecutor.execute(this::start));
             } else if (completion.shouldContinue()) {
                 try {
                     Query charged = charged();
@@ -175,8 +188,13 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
             }
         };
         readNewest(checked.wrap(query, true), shortExecutor, completion, (reply, shown) -> {
+            CacheMisses misses = checked.cacheMisses();
             if (!checked.isLong()) {
                 complete.with(reply, shown);
+            } else if (misses != null && wakes < LOADS_MAX) {
+                completion.waitsForLock();
+                misses.load(() -> completionExecutor.execute(
+                        () -> newest(shortExecutor, completionExecutor, completion, wakes + 1)));
             } else if (completion.shouldContinue()) {
                 readNewest(
                         checked.wrap(charged(), false),

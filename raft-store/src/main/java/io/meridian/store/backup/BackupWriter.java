@@ -123,9 +123,16 @@ final class BackupWriter {
 
     private int putSnapshot(Backup.Names names, InputStream snapshot, long total) throws IOException {
         int parts = 0;
-        for (long done = 0; done < total; done += GroupFiles.FILE_BYTES) {
-            progressListener.report("sending the snapshot", done, total);
-            put(names.snapshot(parts++), nextPart(snapshot, total - done));
+        long done = 0;
+        for (byte[] part = snapshot.readNBytes(GroupFiles.FILE_BYTES);
+                part.length > 0;
+                part = snapshot.readNBytes(GroupFiles.FILE_BYTES)) {
+            progressListener.report("sending the snapshot", Math.min(done, total), total);
+            put(names.snapshot(parts++), Bytes.of(part));
+            done += part.length;
+        }
+        if (done < total) {
+            throw new IOException("a file of the snapshot is shorter than it was");
         }
         return parts;
     }

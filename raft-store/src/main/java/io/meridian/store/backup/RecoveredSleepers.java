@@ -8,6 +8,8 @@ import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.lock.ReaderGate;
+import io.meridian.engine.value.ValueTypes;
+import io.meridian.store.cold.ScratchStorage;
 import io.meridian.store.log.Folders;
 import java.io.Closeable;
 import java.io.IOException;
@@ -52,6 +54,7 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
     private final GroupFiles files;
     private final Backup backup;
     private final Scratch scratch;
+    private final ScratchStorage cold;
     private final Map<String, SleeperFile> uploaded = new HashMap<>();
     private final Set<String> spilled = new HashSet<>();
     // The databases that were asleep in the backup.
@@ -80,12 +83,18 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
                     false);
         }
 
+        /** Storage for the values that exceed the limit. */
+        public ScratchStorage newStorage(ValueTypes types) {
+            return new ScratchStorage(parent, types, bytes -> bytes <= residentBytesMax);
+        }
+
         Path newFolder() throws IOException {
             return Files.createTempDirectory(Files.createDirectories(parent), "meridian-recovery-");
         }
     }
 
-    RecoveredSleepers(GroupFiles files, Backup backup, Scratch scratch) throws IOException {
+    RecoveredSleepers(GroupFiles files, Backup backup, Scratch scratch, ScratchStorage cold) throws IOException {
+        this.cold = cold;
         this.files = files;
         this.backup = backup;
         this.scratch = scratch;
@@ -179,7 +188,7 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
             }
         });
         state.useClock().millis(state.appliedIndex());
-        host(state);
+        host(cold.attach(state));
     }
 
     private void host(GroupState state) {
@@ -226,6 +235,7 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
             host(state);
         }
         makeRoom(state, 0);
+        cold.makeRoom();
         // Only the order of use matters, so the index serves as the clock.
         state.useClock().millis(state.appliedIndex());
     }
@@ -301,6 +311,7 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
 
     @Override
     public void close() throws IOException {
+        cold.close();
         if (folder != null) {
             Folders.deleteAll(folder);
         }

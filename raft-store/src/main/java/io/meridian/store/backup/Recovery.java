@@ -10,6 +10,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
+import io.meridian.store.cold.ScratchStorage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -302,12 +303,13 @@ public final class Recovery {
             progressListener.report("loading backup " + backup.id(), part, backup.snapshotParts());
             return files.get(backup.names().snapshot(part));
         });
-        RecoveredSleepers sleepers = new RecoveredSleepers(files, backup, scratch);
+        ScratchStorage cold = scratch.newStorage(commands.values());
+        RecoveredSleepers sleepers = new RecoveredSleepers(files, backup, scratch, cold);
         RecoveredSegments segments = new RecoveredSegments(files, backup, scratch, moved);
         T recovered = null;
         try (ExecutorService cores =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
-            GroupState loaded = SnapshotReader.read(snapshot, commands, cores, _ -> {}, sleepers::afterLoading);
+            GroupState loaded = SnapshotReader.read(snapshot, commands, cores, cold, _ -> {}, sleepers::afterLoading);
             sleepers.attach(loaded);
             recovered = replay.from(new Recovery(files, backup, progressListener, loaded, sleepers, segments));
             return recovered;

@@ -57,6 +57,7 @@ public interface Source {
      * A snapshot, and the digest of the state at the same or a later index.
      *
      * @param snapshot its content, which the caller must close
+     * @param snapshotBytes its length; 0 if that is unknown
      * @param position where the digest was taken
      * @param millis when it was taken, by the agreed wall clock
      * @param sleepers the rest of the snapshot, which the caller must close too

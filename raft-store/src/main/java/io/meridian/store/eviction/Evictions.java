@@ -3,6 +3,7 @@ package io.meridian.store.eviction;
 
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.cold.LoadBudget;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.EvictionPolicy;
@@ -10,6 +11,7 @@ import io.meridian.engine.eviction.Victims;
 import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.store.expiry.ActiveExpiry;
+import io.meridian.store.memory.DatabaseSize;
 import io.meridian.store.memory.MemoryBudget;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.propose.Proposal;
@@ -164,7 +166,7 @@ public final class Evictions {
         if (bytes > 0 && policy.evicts()) {
             written.put(database, CHECKS_AFTER_WRITE);
         }
-        long used = group.usedBytes(database);
+        DatabaseSize used = DatabaseSize.of(group, database);
         long evictable = evictableBytes(group, database);
         long left = memory.freeBytesFor(database, used, freeBytes());
         long slack = memory.slackOf(database);
@@ -203,7 +205,10 @@ public final class Evictions {
                 sections.add(new Section.Evicting(database));
             }
             if (!canEvict && group.featureLevel() >= FeatureLevels.LEVEL_4) {
-                limitOverdraft(database, used, left, sections);
+                limitOverdraft(database, used.pinnedBytes(), left, sections);
+            }
+            if (needsLoadLimit(group, database)) {
+                sections.add(new Section.LoadLimit(database, LoadBudget.BYTES_MAX));
             }
             if (isFull && memory.bytesUntilOverdrawn(database, used, freeBytes()) < 0) {
                 sections.add(new Section.Overdrawn(database));
@@ -215,13 +220,20 @@ public final class Evictions {
         return !canEvict || left + slack >= bytes;
     }
 
+    /** Whether a database may have more cold values, on some replica, than one command may bring into memory. */
+    private boolean needsLoadLimit(GroupState group, int database) {
+        long offloadable = group.coldValues().offloadableBytes(database);
+        return offloadable > LoadBudget.BYTES_MAX
+                && (group.coldValues().coldBytes(database) > 0 || offloadable > freeBytes());
+    }
+
     /** The greatest part of any evicting database's free memory and slack that these writes take. */
     private double shareOfCaches(GroupState group, Map<Integer, Long> bytes) {
         double share = 0;
         for (Map.Entry<Integer, Long> added : bytes.entrySet()) {
             int database = added.getKey();
             if (memory.rules().policyOf(database).evicts()) {
-                long left = memory.freeBytesFor(database, group.usedBytes(database), freeBytes());
+                long left = memory.freeBytesFor(database, DatabaseSize.of(group, database), freeBytes());
                 share = Math.max(share, added.getValue() / (Math.max(1.0, (double) left) + memory.slackOf(database)));
             }
         }
@@ -238,7 +250,7 @@ public final class Evictions {
         state.inspect(group -> {
             long left = freeBytes();
             for (int database : bytes.keySet()) {
-                long headroom = memory.bytesUntilOverdrawn(database, group.usedBytes(database), left);
+                long headroom = memory.bytesUntilOverdrawn(database, DatabaseSize.of(group, database), left);
                 sections.add(new Section.MemoryCeiling(database, group.memoryBytes(database) + Math.max(0, headroom)));
             }
             sections.add(new Section.MemoryCeiling(
@@ -282,7 +294,7 @@ public final class Evictions {
         EvictionPolicy policy = memory.rules().policyOf(database);
         // With a volatile policy it may have nothing to evict.
         long evictable = policy.evicts() && !policy.isVolatile() ? evictableBytes(group, database) : 0;
-        long headroom = memory.bytesUntilOverdrawn(database, group.usedBytes(database), freeBytes()) + evictable;
+        long headroom = memory.bytesUntilOverdrawn(database, DatabaseSize.of(group, database), freeBytes()) + evictable;
         return new Section.HiddenLimit(database, Math.max(0, group.databases().hiddenBytes(database) + headroom));
     }
 
@@ -309,7 +321,7 @@ public final class Evictions {
      * @param canBeFree the free memory if the database were empty; no key is evicted for more than that
      */
     private long keptFree(GroupState group, int database, long canBeFree) {
-        long max = memory.rules().bytesMaxOf(database) / KEPT_FREE_DIVISOR / entriesInFlightMax;
+        long max = memory.rules().residentBytesMaxOf(database) / KEPT_FREE_DIVISOR / entriesInFlightMax;
         long kept = group.recentShortfallBytes(database, max) * entriesInFlightMax;
         return kept <= canBeFree ? kept : 0;
     }
@@ -355,7 +367,7 @@ public final class Evictions {
             EvictionPolicy policy = memory.rules().policyOf(database);
             long used = policy.evicts() ? evictableBytes(group, database) : 0;
             if (used > 0) {
-                long left = memory.freeBytesFor(database, group.usedBytes(database), freeBytes());
+                long left = memory.freeBytesFor(database, DatabaseSize.of(group, database), freeBytes());
                 max = Math.min(max, admittedImmediately(group, left, memory.slackOf(database)));
                 if (left < keptFree(group, database, left + used) && hasVictims(group, database, policy)) {
                     found.add(database);

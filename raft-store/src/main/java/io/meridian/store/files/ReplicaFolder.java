@@ -401,6 +401,11 @@ public final class ReplicaFolder {
         return directory.resolve("sleeping");
     }
 
+    /** The folder with the files of cold values; it may not exist. */
+    public Path cold() {
+        return directory.resolve("cold");
+    }
+
     /** The folder with the segment files of topics; it may not exist. */
     public Path segments() {
         return segmentsIn(directory);

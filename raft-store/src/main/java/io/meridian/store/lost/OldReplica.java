@@ -11,6 +11,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.Section;
+import io.meridian.store.cold.ScratchStorage;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
@@ -46,6 +47,7 @@ final class OldReplica implements Closeable {
     private final Path directory;
     private final CommandTable commands;
     private final LongPredicate hasMemory;
+    private final ScratchStorage cold;
     // The outcomes of the last applied entry.
     private final Map<LostWrite.Id, Outcome> outcomes = new HashMap<>();
     private @Nullable SegmentLog log;
@@ -60,6 +62,8 @@ final class OldReplica implements Closeable {
         this.directory = directory;
         this.commands = commands;
         this.hasMemory = hasMemory;
+        // Half of the memory is left for what cannot go cold.
+        this.cold = new ScratchStorage(directory, commands.values(), bytes -> hasMemory.test(2 * bytes));
     }
 
     /** A write's outcome; call it in log order. Empty if it cannot be found; see {@link #whyUnknown}. */
@@ -181,12 +185,14 @@ final class OldReplica implements Closeable {
         long snapshot = before != null && before + 1 >= firstInLog ? before : firstInLog == 1 ? 0 : newestSnapshot();
         if (snapshot == 0) {
             nextIndex = 1;
-            return new GroupState(commands);
+            return cold.attach(new GroupState(commands));
         }
         Path file = snapshotFile(snapshot);
         loadedSnapshot = file;
+        cold.readFrom(Objects.requireNonNull(file.getParent()));
         try (InputStream in = Files.newInputStream(file)) {
-            GroupState loaded = SnapshotReader.read(in, commands, Runnable::run, this::requireMemory);
+            GroupState loaded = cold.attach(
+                    SnapshotReader.read(in, commands, Runnable::run, cold, this::requireMemory, (_, _) -> {}));
             SleepFile.wakeFrom(loaded, stub -> {
                 requireMemory(loaded.residentBytes() + stub.bytes());
                 return openFileOf(stub);
@@ -226,6 +232,7 @@ final class OldReplica implements Closeable {
         }
         // Discards the effects, which have no listeners here.
         var _ = to.effects().take();
+        cold.makeRoom();
     }
 
     private void requireMemory(long bytes) {
@@ -236,8 +243,10 @@ final class OldReplica implements Closeable {
 
     @Override
     public void close() throws IOException {
-        if (log != null) {
-            log.close();
+        try (cold) {
+            if (log != null) {
+                log.close();
+            }
         }
     }
 }

@@ -163,13 +163,14 @@ public final class MemoryBudget {
      *
      * @param leftOnNode the free bytes on the fullest node that has the database
      */
-    public long freeBytesFor(int database, long databaseBytes, long leftOnNode) {
+    public long freeBytesFor(int database, DatabaseSize size, long leftOnNode) {
+        long databaseBytes = size.pinnedBytes();
         long left = leftOnNode - headroomLeftBy(database, databaseBytes + leftOnNode);
         if (overrides.isShared()) {
             left = Math.min(left, growthUntil(FAIR_SHARE_FACTOR, databaseBytes, leftOnNode));
         }
         left += lent.to(database);
-        return Math.min(left < 0 ? -shareOf(-left, databaseBytes) : left, rules.bytesMaxOf(database) - databaseBytes);
+        return Math.min(left < 0 ? -shareOf(-left, databaseBytes) : left, rules.bytesMaxOf(database) - size.bytes());
     }
 
     /** @param availableBytes the size that the database could have otherwise */
@@ -220,10 +221,10 @@ public final class MemoryBudget {
     }
 
     /** The same for a database of this size, which is also bound by its node's limit. */
-    public long bytesUntilOverdrawn(int database, long databaseBytes, long leftOnNode) {
+    public long bytesUntilOverdrawn(int database, DatabaseSize size, long leftOnNode) {
         long limit = Math.min(rules.bytesMaxOf(database), BYTES_MAX);
-        long onNode = Math.min(bytesUntilOverdrawn(leftOnNode), bytesUntilFarOverShare(databaseBytes, leftOnNode));
-        return Math.min(limit + limit / OVERDRAWN_DIVISOR - databaseBytes, onNode);
+        long onNode = Math.min(bytesUntilOverdrawn(leftOnNode), bytesUntilFarOverShare(size.pinnedBytes(), leftOnNode));
+        return Math.min(limit + limit / OVERDRAWN_DIVISOR - size.bytes(), onNode);
     }
 
     /** Whether scripts get an overdraft on a node with this many bytes {@link #freeBytes}, even if it is overdrawn. */
@@ -233,16 +234,16 @@ public final class MemoryBudget {
     }
 
     /** The same for a database of this size. Past its own limit or its share, it must leave memory to others. */
-    public boolean hasReserve(int database, long databaseBytes, long leftOnNode) {
+    public boolean hasReserve(int database, DatabaseSize size, long leftOnNode) {
         // The reserve is half of what an overdrawn database has left of the kept room.
-        if (growthUnlessSmall(4 * FAIR_SHARE_FACTOR, databaseBytes, leftOnNode) < 0) {
+        if (growthUnlessSmall(4 * FAIR_SHARE_FACTOR, size.pinnedBytes(), leftOnNode) < 0) {
             return false;
         }
         long limit = rules.bytesMaxOf(database);
-        if (limit == rules.bytesMax() || !isOverdrawn(database, databaseBytes)) {
+        if (limit == rules.bytesMax() || !isOverdrawn(database, size.bytes())) {
             return hasReserve(leftOnNode);
         }
-        return databaseBytes - limit <= RESERVE_BYTES
+        return size.bytes() - limit <= RESERVE_BYTES
                 && leftOnNode >= Math.min(rules.bytesMax(), BYTES_MAX) / OVERDRAWN_DIVISOR;
     }
 
@@ -265,7 +266,7 @@ public final class MemoryBudget {
 
     /** The bytes by which a database may briefly exceed its limit. */
     public long slackOf(int database) {
-        return Math.min(rules.bytesMaxOf(database), BYTES_MAX) / SLACK_DIVISOR;
+        return Math.min(rules.residentBytesMaxOf(database), BYTES_MAX) / SLACK_DIVISOR;
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.memory;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.eviction.EvictionPolicy;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,9 @@ import java.util.Optional;
  */
 public record MemoryRules(
         long bytesMax, EvictionPolicy policy, Map<Integer, DatabaseRules> databases, RuleOverrides overrides) {
+    /** The limit of a database that has cold values and no limit of its own: more than any disk. */
+    private static final long COLD_BYTES_MAX = 64L << 40;
+
     private static final DatabaseRules NOTHING = new DatabaseRules(Optional.empty(), Optional.empty());
 
     /**
@@ -22,10 +26,18 @@ public record MemoryRules(
      *
      * @param bytesMax the limit for its keys and values; empty for the node's
      * @param policy its eviction policy; empty for the node's
+     * @param coldValues whether its values may go cold; empty for the default
      */
-    public record DatabaseRules(Optional<Long> bytesMax, Optional<EvictionPolicy> policy) {
+    public record DatabaseRules(
+            Optional<Long> bytesMax, Optional<EvictionPolicy> policy, Optional<Boolean> coldValues) {
+        public DatabaseRules(Optional<Long> bytesMax, Optional<EvictionPolicy> policy) {
+            this(bytesMax, policy, Optional.empty());
+        }
+
         boolean isRestrictive() {
-            return bytesMax.isPresent() || policy.filter(EvictionPolicy::evicts).isPresent();
+            return bytesMax.isPresent()
+                    || coldValues.orElse(false)
+                    || policy.filter(EvictionPolicy::evicts).isPresent();
         }
     }
 
@@ -64,8 +76,25 @@ public record MemoryRules(
         return rulesOf(database).policy.orElse(policy);
     }
 
-    /** A database's memory limit, in bytes. */
+    /**
+     * Whether a database's values may go cold. By default those of a created one may if its limit exceeds the node's, or is
+     * not known yet: a node replays its logs before it has loaded the records.
+     */
+    public boolean hasColdValues(int database) {
+        DatabaseRules own = rulesOf(database);
+        return own.coldValues.orElse(
+                DatabaseIds.isCreated(database) && (own.bytesMax.isEmpty() || own.bytesMax.get() > bytesMax));
+    }
+
+    /** The limit for a database's keys and values, including cold ones. */
     public long bytesMaxOf(int database) {
+        return hasColdValues(database)
+                ? rulesOf(database).bytesMax.orElse(COLD_BYTES_MAX)
+                : residentBytesMaxOf(database);
+    }
+
+    /** The limit for what a database has in memory. */
+    public long residentBytesMaxOf(int database) {
         return Math.min(bytesMax, rulesOf(database).bytesMax.orElse(bytesMax));
     }
 

@@ -17,6 +17,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotCursor;
+import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.notify.Effects;
@@ -211,8 +212,10 @@ public final class Applier extends StateMachineAdapter {
             } catch (Throwable broken) { // Whatever was thrown, the entry must not count as applied.
                 // A pause ends the retries of a segment write. It drops the state, so the entry is applied again.
                 boolean isDeferred = broken instanceof IOException && state.isPaused();
-                if (!isDeferred && !(broken instanceof WakeException && recover(entries.getIndex()))) {
-                    String what = broken instanceof NewerVersionException || broken instanceof WakeException
+                if (!isDeferred && !recoverFrom(broken, entries.getIndex())) {
+                    String what = broken instanceof NewerVersionException
+                                    || broken instanceof WakeException
+                                    || broken instanceof ColdValueException
                             ? broken.getMessage()
                             : broken.toString();
                     fail("entry " + entries.getIndex() + " could not be applied: " + what, broken);
@@ -235,11 +238,23 @@ public final class Applier extends StateMachineAdapter {
             if (account != null) {
                 account.check();
             }
+            if (sleep.cold().isRecoveryDue()) {
+                var _ = recover(entries.getIndex());
+                sleep.cold().recoveryEnded();
+            }
             entries.next();
         }
     }
 
-    /** Replaces the state, in which an entry is partly applied, with a peer's. Returns false if there is none. */
+    /** Returns whether the failure of an entry was the loss of a file, and a peer's state has replaced this one. */
+    private boolean recoverFrom(Throwable failure, long index) {
+        SnapshotRecovery source = recovery;
+        boolean isRecoverable = failure instanceof WakeException
+                || (failure instanceof ColdValueException && source != null && source.await());
+        return isRecoverable && recover(index);
+    }
+
+    /** Replaces the state with a peer's that includes an entry. Returns false if there is none. */
     private boolean recover(long index) {
         SnapshotRecovery source = recovery;
         SnapshotRecovery.Received received =
@@ -429,7 +444,8 @@ public final class Applier extends StateMachineAdapter {
 
     /** Makes a snapshot the state; returns false, with the replica stopped, if it is unusable. */
     private boolean install(Path snapshot, long index) {
-        try (var _ = sleep.folder().hold()) {
+        try (var _ = sleep.folder().hold();
+                var _ = sleep.cold().hold()) {
             // Databases that go to sleep during the loading count again.
             sleep.unsavedBytes().set(0);
             GroupState loaded = load(snapshot);

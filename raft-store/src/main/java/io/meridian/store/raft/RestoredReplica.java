@@ -12,6 +12,8 @@ import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.store.backup.RecoveredSleepers;
+import io.meridian.store.cold.ScratchStorage;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.ReplicaFolder;
@@ -33,6 +35,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
@@ -154,8 +157,11 @@ public final class RestoredReplica {
     public void finish(Written written, CommandTable commands) throws IOException {
         String digest;
         try (InputStream in = Files.newInputStream(written.file());
-                ExecutorService cores = SnapshotFiles.newLoadPool()) {
-            GroupState state = SnapshotReader.read(in, commands, cores);
+                ExecutorService cores = SnapshotFiles.newLoadPool();
+                ScratchStorage cold = RecoveredSleepers.Scratch.in(
+                                Objects.requireNonNull(written.file().getParent()))
+                        .newStorage(commands.values())) {
+            GroupState state = SnapshotReader.read(in, commands, cores, cold, _ -> {}, (_, _) -> {});
             digest = state.digest().toString();
             for (SleepingKeys stub : written.sleepers()) {
                 Path file = written.file().resolveSibling(stub.fileName());
@@ -254,7 +260,7 @@ public final class RestoredReplica {
 
     private static Path linkInto(Path folder, Path file) throws IOException {
         Path link = folder.resolve(file.getFileName());
-        SleepFolder.link(link, file);
+        Folders.link(link, file);
         return link;
     }
 }

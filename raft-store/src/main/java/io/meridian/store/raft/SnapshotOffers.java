@@ -4,9 +4,11 @@ package io.meridian.store.raft;
 import com.google.protobuf.ByteString;
 import io.meridian.proto.SnapshotChunk;
 import io.meridian.proto.SnapshotRequest;
+import io.meridian.store.cold.HeldColdFiles;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileSource;
 import io.meridian.store.sleep.SleepFolder;
 import java.io.IOException;
@@ -36,7 +38,7 @@ public final class SnapshotOffers {
 
     private final StoreContext context;
     private final ReplicaFolder folder;
-    private final SleepFolder sleepers;
+    private final ReplicaSleep sleep;
     private final SnapshotSchedule snapshots;
     private final LongSupplier appliedIndex;
     // By the peer's node.
@@ -47,9 +49,11 @@ public final class SnapshotOffers {
         final SnapshotChunk header;
         final FileChannel file;
         final SleepFolder.Hold sleepers;
+        final HeldColdFiles cold;
         volatile boolean wasRead;
 
-        Offer(SnapshotChunk header, FileChannel file, SleepFolder.Hold sleepers) {
+        Offer(SnapshotChunk header, FileChannel file, SleepFolder.Hold sleepers, HeldColdFiles cold) {
+            this.cold = cold;
             this.header = header;
             this.file = file;
             this.sleepers = sleepers;
@@ -60,12 +64,12 @@ public final class SnapshotOffers {
     public SnapshotOffers(
             StoreContext context,
             ReplicaFolder folder,
-            SleepFolder sleepers,
+            ReplicaSleep sleep,
             SnapshotSchedule snapshots,
             LongSupplier appliedIndex) {
         this.context = context;
         this.folder = folder;
-        this.sleepers = sleepers;
+        this.sleep = sleep;
         this.snapshots = snapshots;
         this.appliedIndex = appliedIndex;
     }
@@ -86,7 +90,8 @@ public final class SnapshotOffers {
 
     private SnapshotChunk read(SnapshotRequest request) throws IOException {
         String node = request.getHello().getFromNode();
-        if (request.getOffset() == 0) {
+        boolean isFirst = request.getOffset() == 0 && request.getColdFile().isEmpty();
+        if (isFirst) {
             if (!hasSnapshotOf(request.getMinIndex())) {
                 return SnapshotChunk.getDefaultInstance();
             }
@@ -97,16 +102,24 @@ public final class SnapshotOffers {
             return SnapshotChunk.getDefaultInstance();
         }
         offer.wasRead = true;
-        long left = offer.header.getLength() - request.getOffset();
-        ByteBuffer data = ByteBuffer.allocate(Math.clamp(left, 0, SleepFileSource.CHUNK_BYTES));
+        SnapshotChunk.Builder answer =
+                offer.header.toBuilder().putAllColdFiles(isFirst ? offer.cold.lengths() : Map.of());
+        if (request.getColdFile().isEmpty()) {
+            return answer.setData(chunkOf(offer.file, request.getOffset())).build();
+        }
+        try (FileChannel file = offer.cold.open(request.getColdFile())) {
+            return answer.setData(chunkOf(file, request.getOffset())).build();
+        }
+    }
+
+    private static ByteString chunkOf(FileChannel file, long offset) throws IOException {
+        ByteBuffer data = ByteBuffer.allocate(Math.clamp(file.size() - offset, 0, SleepFileSource.CHUNK_BYTES));
         while (data.hasRemaining()) {
-            if (offer.file.read(data, request.getOffset() + data.position()) < 0) {
+            if (file.read(data, offset + data.position()) < 0) {
                 throw new IOException("its file has become shorter");
             }
         }
-        return offer.header.toBuilder()
-                .setData(ByteString.copyFrom(data.flip()))
-                .build();
+        return ByteString.copyFrom(data.flip());
     }
 
     /** Saves a snapshot that covers an entry, unless there is one, and returns whether there is one now. */
@@ -129,7 +142,17 @@ public final class SnapshotOffers {
                 .setChecksum(snapshot.checksum())
                 .setLength(Files.size(snapshot.file()))
                 .build();
-        Offer offer = new Offer(header, FileChannel.open(snapshot.file()), sleepers.hold());
+        FileChannel file = FileChannel.open(snapshot.file());
+        HeldColdFiles cold;
+        try {
+            cold = sleep.cold()
+                    .folder()
+                    .hold(snapshot.folder(), context.commands().values());
+        } catch (IOException failed) {
+            file.close();
+            throw failed;
+        }
+        Offer offer = new Offer(header, file, sleep.folder().hold(), cold);
         Offer earlier = offers.put(node, offer);
         if (earlier != null) {
             close(earlier);
@@ -152,7 +175,7 @@ public final class SnapshotOffers {
 
     private static void close(Offer offer) {
         offer.sleepers.close();
-        try {
+        try (offer.cold) {
             offer.file.close();
         } catch (IOException failed) {
             LOG.warn("a snapshot that was sent cannot be closed: {}", failed.toString());

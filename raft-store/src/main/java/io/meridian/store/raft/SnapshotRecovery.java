@@ -8,6 +8,7 @@ import io.meridian.proto.SnapshotChunk;
 import io.meridian.proto.SnapshotRequest;
 import io.meridian.proto.StorePeerGrpc;
 import io.meridian.rpc.Broadcast;
+import io.meridian.store.cold.ColdFile;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.Folders;
@@ -22,11 +23,16 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -35,8 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a peer's snapshot when a committed entry needs a sleeping database whose file is lost here, and outdated on
- * all peers. The applier continues from that state, and skips the entries that it covers.
+ * Fetches a peer's snapshot when a committed entry needs a sleeping database whose file is lost here, and outdated on all peers, or when a cold value is unreadable. The applier continues from that state, and skips the entries that it covers.
  *
  * <p>Raft takes no part: the replica's log, vote and snapshot stay as they are until it saves its next snapshot, and
  * after a crash before that it recovers again. Applier thread only.
@@ -46,6 +51,11 @@ public final class SnapshotRecovery {
 
     /** A peer may have to save a snapshot before it sends the first chunk. */
     static final long ANSWER_SECONDS = 120;
+
+    /** The peers may not have applied the entry yet, or may have to elect a leader first. */
+    private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final StoreContext context;
     private final String group;
@@ -91,6 +101,20 @@ public final class SnapshotRecovery {
         return Optional.ofNullable(received);
     }
 
+    /** Repeats {@link #fetch} for a while if there are peers, and returns whether it has succeeded. */
+    boolean await() {
+        long startedNanos = context.clock().nanos();
+        while (fetch().isEmpty()) {
+            if (sleep.isStopped()
+                    || raft.configuration().desired().nodes().size() == 1
+                    || context.clock().nanos() - startedNanos > AWAIT_NANOS) {
+                return false;
+            }
+            context.clock().park(RETRY_NANOS);
+        }
+        return true;
+    }
+
     private void fetchFrom(String peer) {
         ManagedChannel channel =
                 context.channels().open(peer, 2 * SleepFileSource.CHUNK_BYTES).orElse(null);
@@ -125,7 +149,7 @@ public final class SnapshotRecovery {
         }
     }
 
-    /** Writes a peer's keyspace file, and returns its index. */
+    /** Writes a peer's keyspace file and its cold files, and returns its index. */
     private long download(String peer, ManagedChannel channel, Path file) throws IOException {
         SnapshotRequest.Builder request = SnapshotRequest.newBuilder()
                 .setHello(context.transport().self().helloTo(peer))
@@ -137,7 +161,11 @@ public final class SnapshotRecovery {
                 sleep::isStopped,
                 chunk -> Broadcast.unary(reply -> StorePeerGrpc.newStub(channel)
                         .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
-                        .readSnapshot(request.setOffset(chunk.offset()).build(), reply)));
+                        .readSnapshot(
+                                request.setOffset(chunk.offset())
+                                        .setColdFile(ColdFile.isName(chunk.file()) ? chunk.file() : "")
+                                        .build(),
+                                reply)));
         SnapshotChunk.Builder first = SnapshotChunk.newBuilder();
         CRC32C checksum = new CRC32C();
         try (OutputStream out = new CheckedOutputStream(Files.newOutputStream(file), checksum)) {
@@ -147,15 +175,11 @@ public final class SnapshotRecovery {
                     first.mergeFrom(answer);
                 }
                 long left = first.getLength() - chunk.offset();
-                if (answer.getIndex() != first.getIndex() || answer.getData().size() < Math.min(left, chunk.length())) {
-                    throw new IOException("it has stopped sending");
-                }
-                if (!context.disk().hasSpaceToReceive(left, raft.configuration().shouldVote())) {
-                    throw new IOException("too little space is left on the disk");
-                }
-                answer.getData().writeTo(out);
-                return left > chunk.length();
+                return store(answer, first.getIndex(), chunk, left, out);
             });
+            for (Map.Entry<String, Long> cold : new TreeMap<>(first.getColdFilesMap()).entrySet()) {
+                downloadCold(fetcher, first.getIndex(), cold.getKey(), cold.getValue());
+            }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the node is stopping");
@@ -164,6 +188,39 @@ public final class SnapshotRecovery {
             throw new IOException("its checksum is wrong");
         }
         return first.getIndex();
+    }
+
+    private void downloadCold(FileFetcher<SnapshotChunk> fetcher, long index, String name, long length)
+            throws IOException, InterruptedException {
+        if (!ColdFile.isName(name)) {
+            throw new IOException("it offers an unknown kind of file");
+        }
+        try (FileChannel file =
+                FileChannel.open(directory.resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            OutputStream out = Channels.newOutputStream(file);
+            fetcher.fetch(
+                    List.of(Range.untilEnd(name)),
+                    (chunk, answer) -> store(answer, index, chunk, length - chunk.offset(), out));
+            // The replica's next snapshot links it as it is.
+            file.force(true);
+        }
+        Optional<String> problem = ColdFile.problemWith(directory.resolve(name), length);
+        if (problem.isPresent()) {
+            throw new IOException("its file " + name + " is unusable: " + problem.get());
+        }
+    }
+
+    /** Writes a chunk, and returns whether more follow. */
+    private boolean store(SnapshotChunk answer, long index, Range chunk, long leftBytes, OutputStream out)
+            throws IOException {
+        if (answer.getIndex() != index || answer.getData().size() < Math.min(leftBytes, chunk.length())) {
+            throw new IOException("it has stopped sending");
+        }
+        if (!context.disk().hasSpaceToReceive(leftBytes, raft.configuration().shouldVote())) {
+            throw new IOException("too little space is left on the disk");
+        }
+        answer.getData().writeTo(out);
+        return leftBytes > chunk.length();
     }
 
     private void requireContinuesLog(SnapshotChunk offered, long minIndex) throws IOException {

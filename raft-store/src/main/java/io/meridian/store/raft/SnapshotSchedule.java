@@ -121,7 +121,7 @@ public final class SnapshotSchedule {
      */
     public void tick(boolean isLeading, long shrunkBytesMax) {
         others.tick();
-        if (retention.tick(isLeading, files.newest().fileBytes()) && needsSpace()) {
+        if (retention.tick(isLeading, files.transferBytes()) && needsSpace()) {
             keptBytes = Long.MAX_VALUE;
         }
         if (isLeading) {
@@ -319,8 +319,7 @@ public final class SnapshotSchedule {
     private boolean mayKeepMore() {
         LogSinceSnapshot since = applier.sinceSnapshot();
         return !isShortOfSpace()
-                && Math.max(weightedBytes(), since.replayCostBytes())
-                        < cadence.neededLogBytes(files.newest().fileBytes())
+                && Math.max(weightedBytes(), since.replayCostBytes()) < cadence.neededLogBytes(files.transferBytes())
                 && disk.hadSpaceFor(2 * files.newest().fileBytes());
     }
 

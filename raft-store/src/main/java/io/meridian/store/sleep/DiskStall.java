@@ -57,7 +57,7 @@ public final class DiskStall {
                 + (missing > 0
                         ? "the disk needs about " + Math.ceilDiv(missing, 1 << 20) + " MiB more"
                         : "no file can be written")
-                + " to put databases to sleep");
+                + " to put databases to sleep or make values cold");
     }
 
     /** Starts or continues the wait. */

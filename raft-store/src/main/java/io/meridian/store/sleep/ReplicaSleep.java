@@ -7,6 +7,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SleepFile;
+import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.keyspace.Residency.Candidate;
@@ -14,6 +15,7 @@ import io.meridian.engine.keyspace.Residency.Departure;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.spill.ReplicaColdValues;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.StateMemory;
 import io.meridian.time.NodeClock;
@@ -70,6 +72,7 @@ public final class ReplicaSleep implements Residency.Host {
     private final SleepFolder folder;
     private final SleepRepair repair;
     private final DiskStall stall;
+    private final ReplicaColdValues cold;
     private final Map<Integer, Wake> wakes = new ConcurrentHashMap<>();
     private final Map<Integer, Long> wokenNanos = new ConcurrentHashMap<>();
     private final Map<Integer, Expiring> expiring = new ConcurrentHashMap<>();
@@ -110,10 +113,13 @@ public final class ReplicaSleep implements Residency.Host {
                 replicaFolder.sleeping(), database -> state.residency().fileOf(database), clock);
         this.repair = new SleepRepair(group, replicaFolder, this, node, peers);
         this.stall = new DiskStall(group, disk, clock);
+        this.cold = new ReplicaColdValues(
+                group, replicaFolder.cold(), state, node.cold(), this::afterEntry, unsavedBytes::addAndGet);
     }
 
     /** Joins the node's scheduler, and starts to serve the state. */
     public void open() {
+        cold.open();
         var _ = state.change(held -> {
             held.residency().host(this);
             return held;
@@ -125,6 +131,7 @@ public final class ReplicaSleep implements Residency.Host {
     public void close() {
         isClosed = true;
         node.remove(this);
+        cold.close();
     }
 
     /**
@@ -170,6 +177,10 @@ public final class ReplicaSleep implements Residency.Host {
         return folder;
     }
 
+    public ReplicaColdValues cold() {
+        return cold;
+    }
+
     public SleepRepair repair() {
         return repair;
     }
@@ -200,7 +211,10 @@ public final class ReplicaSleep implements Residency.Host {
 
     /** How much more than the node's free memory a database may take once its keys are replaced by this many bytes. */
     public long bytesFreedByReplacing(int database, long newBytes) {
-        long own = state.read(held -> stubOf(database) == null ? held.memoryBytes(database) : 0L);
+        long own = state.read(
+                held -> stubOf(database) == null && !held.coldValues().isTooLargeToSleep(database)
+                        ? held.memoryBytes(database) - held.coldValues().offloadableBytes(database)
+                        : 0L);
         long pinned = maySleepWith(database, own) ? 0 : own;
         return node.canWrite()
                 ? pinned + node.countedBytesFreedBy(this, database, maySleepWith(database, newBytes))
@@ -246,6 +260,7 @@ public final class ReplicaSleep implements Residency.Host {
         long now = node.millis();
         holdOffs.values().removeIf(until -> until <= now);
         state.inspectSoon(this::review);
+        cold.tick();
     }
 
     private synchronized void review(GroupState held) {
@@ -330,7 +345,8 @@ public final class ReplicaSleep implements Residency.Host {
             if (departure == null) {
                 return stubOf(database) != null
                         ? Optional.empty()
-                        : Optional.of("it has no keys here, is in use, or its group is below feature level 3");
+                        : Optional.of(
+                                "it has no keys here, is in use, is too large, or its group is below feature level 3");
             }
             if (idle != null && !departure.canLeaveIfIdleSince(idle.usedMillis())) {
                 return Optional.of("it is in use");
@@ -364,9 +380,14 @@ public final class ReplicaSleep implements Residency.Host {
             return Optional.of(known);
         }
         requireSpace(departure.bytes(), urgency);
-        return folder.write(
-                database,
-                out -> SleepFile.write(departure, step -> !isClosed && state.read(_ -> step.getAsBoolean()), out));
+        try {
+            return folder.write(
+                    database,
+                    out -> SleepFile.write(departure, step -> !isClosed && state.read(_ -> step.getAsBoolean()), out));
+        } catch (ColdValueException _) {
+            // A compaction has moved a cold value meanwhile, or will find it damaged.
+            return Optional.empty();
+        }
     }
 
     private void requireSpace(long bytes, Urgency urgency) throws IOException {
@@ -412,7 +433,7 @@ public final class ReplicaSleep implements Residency.Host {
                         .filter(stub -> loading.residency().finishSleep(departure, stub))
                         .ifPresent(_ -> unsavedBytes.addAndGet(bytes));
             }
-        } catch (IOException failed) {
+        } catch (IOException | ColdValueException failed) {
             LOG.warn("group {}: database {} stays in memory: {}", group, database, failed.toString());
         }
     }
@@ -425,7 +446,7 @@ public final class ReplicaSleep implements Residency.Host {
             return;
         }
         // The node no longer counts a closed replica's bytes.
-        if (memory().sleepableBytes() > 0 && node.exceedsLimit(bytes) && stopApplyingIfClosed()) {
+        if (memory().freeableBytes() > 0 && node.exceedsLimit(bytes) && stopApplyingIfClosed()) {
             return;
         }
         node.makeRoom(this);

@@ -5,13 +5,13 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.store.log.Folders;
 import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -162,7 +162,7 @@ public final class SleepFolder {
     void replaceWithLink(SleepingKeys stub, Path link, Path existing) throws IOException {
         if (!isSameFile(link, existing)) {
             Path temporary = temporaryFile(stub.database());
-            link(temporary, existing);
+            Folders.link(temporary, existing);
             Files.move(temporary, link, StandardCopyOption.ATOMIC_MOVE);
         }
     }
@@ -172,20 +172,6 @@ public final class SleepFolder {
             return Files.isSameFile(one, other);
         } catch (NoSuchFileException _) {
             return false;
-        }
-    }
-
-    /** Creates a hard link, or a synced copy on a file system without them. */
-    public static void link(Path link, Path existing) throws IOException {
-        try {
-            Files.createLink(link, existing);
-        } catch (NoSuchFileException missing) {
-            throw missing;
-        } catch (UnsupportedOperationException | FileSystemException _) {
-            Files.copy(existing, link);
-            try (FileChannel copy = FileChannel.open(link, StandardOpenOption.WRITE)) {
-                copy.force(true);
-            }
         }
     }
 

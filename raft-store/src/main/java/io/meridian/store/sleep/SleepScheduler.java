@@ -9,6 +9,7 @@ import io.meridian.store.common.DaemonThreads;
 import io.meridian.store.common.Histogram;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.sleep.ReplicaSleep.Urgency;
+import io.meridian.store.spill.SpillScheduler;
 import io.meridian.store.state.StateMemory;
 import io.meridian.time.NodeClock;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +90,7 @@ public final class SleepScheduler {
 
     final LongAdder sleeps = new LongAdder();
     final LongAdder repairs = new LongAdder();
+    private final SpillScheduler cold;
     private final Histogram wakeMicros = new Histogram();
 
     private final LongSupplier limitBytes;
@@ -125,7 +128,8 @@ public final class SleepScheduler {
             DiskSpace disk,
             LongSupplier limitBytes,
             LongSupplier heapBytes,
-            NodeClock clock) {
+            NodeClock clock,
+            RandomGenerator random) {
         this.self = self;
         this.types = types;
         this.disk = disk;
@@ -133,6 +137,29 @@ public final class SleepScheduler {
         this.heapBytes = heapBytes;
         this.clock = clock;
         this.openedNanos = clock.nanos();
+        this.cold = new SpillScheduler(new NodeMemory(), types, disk, clock, random);
+    }
+
+    private final class NodeMemory implements SpillScheduler.Memory {
+        @Override
+        public long limitBytes() {
+            return limit();
+        }
+
+        @Override
+        public long freeBytes() {
+            return limit() - residentBytes() - reservedBytes.get();
+        }
+
+        @Override
+        public boolean fitsHeap(long bytes) {
+            return SleepScheduler.this.fitsHeap(bytes);
+        }
+    }
+
+    /** The other way to make room, which comes before a database in use has to sleep. */
+    public SpillScheduler cold() {
+        return cold;
     }
 
     /** Idle threads exit, so they need no shutdown. Each queue has at most one task for each database or peer. */
@@ -226,11 +253,15 @@ public final class SleepScheduler {
     }
 
     /**
-     * The resident bytes that do not count against the limit, because those databases sleep when the memory is needed.
-     * The largest one in use does count, so that no database outgrows the memory that it can get. The keys that
+     * The resident bytes that do not count against the limit, because they go cold or sleep when the memory is needed.
+     * The largest database in use does count, so that no database outgrows the memory that it can get. The keys that
      * restores have staged take its place, as they will once they are swapped in.
      */
     public long reclaimableBytes() {
+        return cold.reclaimableBytes() + reclaimableBySleep();
+    }
+
+    private long reclaimableBySleep() {
         long sleepable = sum(StateMemory::sleepableBytes);
         if (sleepable == 0 || !canWrite()) {
             return 0;
@@ -297,6 +328,7 @@ public final class SleepScheduler {
 
     /** Starts putting databases to sleep if memory is getting short. Call it on every tick. */
     public void tick() {
+        cold.tick();
         if ((isShort() || inUseBytes > 0 || !displaced.isEmpty())
                 && millis() >= nextReliefMillis
                 && isRelieving.compareAndSet(false, true)) {
@@ -355,7 +387,7 @@ public final class SleepScheduler {
      * must hold no group's lock.
      */
     void makeRoom(ReplicaSleep replica) {
-        if (exceedsLimit(0) && sum(StateMemory::sleepableBytes) > 0) {
+        if (exceedsLimit(0) && sum(StateMemory::freeableBytes) > 0) {
             var _ = reserve(0, true, replica);
         }
     }
@@ -387,7 +419,7 @@ public final class SleepScheduler {
                 boolean hasFailed = sleepUntilRoomFor(bytes, Urgency.MEMORY_FULL);
                 if (isRequired && hasFailed && !fitsHeap(bytes)) {
                     hasFailed = sleepUntilRoomFor(bytes, Urgency.ENTRY_WAITS);
-                    lacksDisk = hasFailed && !canWrite();
+                    lacksDisk = hasFailed && !(canWrite() && cold.canSpill());
                 }
                 boolean fits = !exceedsLimit(bytes);
                 boolean fitsHeap = fitsHeap(bytes);
@@ -412,7 +444,7 @@ public final class SleepScheduler {
                 replica.stall().record(bytesToWriteFor(bytes));
             }
             // Another wake may end, and its database can then sleep; or the disk may get space.
-            clock.park(canWrite() ? PAUSE_NANOS : 50 * PAUSE_NANOS);
+            clock.park(canWrite() && !lacksDisk ? PAUSE_NANOS : 50 * PAUSE_NANOS);
         }
     }
 
@@ -444,8 +476,9 @@ public final class SleepScheduler {
         reservedBytes.addAndGet(-bytes);
     }
 
-    /** Returns whether a database stayed awake although it may sleep. */
+    /** Returns whether a database or a value stayed in memory although it may leave. */
     private boolean sleepUntilRoomFor(long bytes, Urgency urgency) {
+        boolean hasFailed = !cold.makeRoom(bytes, urgency == Urgency.ENTRY_WAITS);
         if (!exceedsLimit(bytes)) {
             return false;
         }
@@ -454,7 +487,7 @@ public final class SleepScheduler {
             // The database in use would wake again at once. It counts against the limit, so it cannot grow further.
             victims.removeLast();
         }
-        boolean hasFailed = false;
+
         for (Victim victim : victims) {
             // The last of the disk is used only for as much room as the entry needs.
             if (urgency == Urgency.ENTRY_WAITS ? fitsHeap(bytes) : !exceedsLimit(bytes)) {

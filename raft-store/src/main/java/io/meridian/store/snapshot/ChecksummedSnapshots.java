@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.meridian.store.cold.ColdFile;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
@@ -199,12 +200,12 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
         return install(description, file, List.of());
     }
 
-    /** The receiver's own files of sleeping databases. */
-    Path sleeping() {
-        return folder.sleeping();
+    /** Where the receiver would have a file that a snapshot links. */
+    Path ownFile(String name) {
+        return (ColdFile.isName(name) ? folder.cold() : folder.sleeping()).resolve(name);
     }
 
-    /** The same for a snapshot with sleeping databases, whose synced files are moved too. */
+    /** The same for a snapshot with sleeping databases or cold values, whose synced files are moved too. */
     public SnapshotReader install(Description description, Path file, List<Path> sleepers) throws IOException {
         if (!acceptance.accepts(file)) {
             throw new IOException("it belongs to another group, or to another incarnation of this one");
@@ -217,7 +218,7 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
         writer.addFile(SnapshotFiles.FILE, description.file());
         for (Path sleeper : sleepers) {
             String name = sleeper.getFileName().toString();
-            writer.addFile(name, Description.ofSleeper(Files.size(sleeper)));
+            writer.addFile(name, Description.ofLinked(Files.size(sleeper)));
             Files.move(sleeper, Path.of(writer.getPath()).resolve(name));
         }
         Folders.sync(Path.of(writer.getPath()));

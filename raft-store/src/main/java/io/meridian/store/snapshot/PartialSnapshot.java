@@ -38,8 +38,8 @@ public final class PartialSnapshot {
                     .build();
         }
 
-        /** Describes the file of a sleeping database, whose name and content vouch for each other, by its length. */
-        public static LocalFileMeta ofSleeper(long bytes) {
+        /** Describes a file of a sleeping database or of cold values, which has its own checksums, by its length. */
+        public static LocalFileMeta ofLinked(long bytes) {
             return LocalFileMeta.newBuilder()
                     .setUserMeta(ByteString.copyFromUtf8(Long.toString(bytes)))
                     .build();

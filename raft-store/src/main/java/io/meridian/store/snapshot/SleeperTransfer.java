@@ -4,9 +4,10 @@ package io.meridian.store.snapshot;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.SleepFile;
+import io.meridian.store.cold.ColdFile;
+import io.meridian.store.log.Folders;
 import io.meridian.store.peer.FileFetcher;
 import io.meridian.store.peer.FileFetcher.Range;
-import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.SnapshotSender.Answer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,14 +23,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the files of a snapshot's sleeping databases, except those that the receiver has. One thread uses an
+ * Fetches the files of a snapshot's sleeping databases and cold values, except those that the receiver has. One thread uses an
  * instance once.
  *
- * <p>A file that is unusable on the sender is left out. Its stub remains, and the receiver then asks its other peers.
+ * <p>A database's file that is unusable on the sender is left out. Its stub remains, and the receiver then asks its other peers.
  */
 final class SleeperTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(SleeperTransfer.class);
@@ -40,17 +42,17 @@ final class SleeperTransfer {
     private static final long READ_PAUSE_MILLIS = 100;
 
     private final SnapshotInbox inbox;
-    private final Path ownFiles;
+    private final Function<String, Path> ownFiles;
     private final long index;
     // How many bytes have yet to arrive, by file.
     private final Map<String, Long> missingBytes = new HashMap<>();
     private final Map<Range, Integer> failedReads = new HashMap<>();
 
     /**
-     * @param ownFiles the receiver's folder of sleeping databases
+     * @param ownFiles where the receiver would have a file, by name
      * @param index the snapshot's index
      */
-    SleeperTransfer(SnapshotInbox inbox, Path ownFiles, long index) {
+    SleeperTransfer(SnapshotInbox inbox, Function<String, Path> ownFiles, long index) {
         this.inbox = inbox;
         this.ownFiles = ownFiles;
         this.index = index;
@@ -66,7 +68,7 @@ final class SleeperTransfer {
         List<Range> missing = new ArrayList<>();
         for (Map.Entry<String, Long> file : files.entrySet()) {
             Path target = folder.resolve(file.getKey());
-            if (!Files.exists(target) && !takeOwn(target)) {
+            if (!Files.exists(target) && !takeOwn(target, file.getValue())) {
                 missing.add(new Range(file.getKey(), 0, file.getValue()));
                 missingBytes.put(file.getKey(), file.getValue());
             }
@@ -74,7 +76,7 @@ final class SleeperTransfer {
         long bytes = missing.stream().mapToLong(Range::length).sum();
         inbox.requireSpaceFor(index, bytes);
         LOG.info(
-                "the snapshot has {} sleeping databases, of which {} with {} bytes are not here yet",
+                "the snapshot links {} files, of which {} with {} bytes are not here yet",
                 files.size(),
                 missing.size(),
                 bytes);
@@ -83,6 +85,8 @@ final class SleeperTransfer {
         for (String name : files.keySet()) {
             if (Files.exists(folder.resolve(name))) {
                 received.add(folder.resolve(name));
+            } else if (ColdFile.isName(name)) {
+                throw inbox.lacks(name);
             } else {
                 LOG.error(
                         "the sender's file {} is unusable; the database stays asleep until a peer sends a copy", name);
@@ -91,13 +95,21 @@ final class SleeperTransfer {
         return received;
     }
 
-    private boolean takeOwn(Path target) throws IOException {
+    private boolean takeOwn(Path target, long length) throws IOException {
+        Path own = ownFiles.apply(target.getFileName().toString());
         try {
-            SleepFolder.link(partOf(target), ownFiles.resolve(target.getFileName()));
+            if (isCold(target) && Files.size(own) != length) {
+                return false;
+            }
+            Folders.link(partOf(target), own);
         } catch (NoSuchFileException _) {
             return false;
         }
         return keepIfIntact(target);
+    }
+
+    private static boolean isCold(Path target) {
+        return ColdFile.isName(target.getFileName().toString());
     }
 
     /** Writes a chunk; returns false if the sender cannot read it. */
@@ -135,7 +147,9 @@ final class SleeperTransfer {
         Path part = partOf(target);
         boolean isIntact;
         try (InputStream in = Files.newInputStream(part)) {
-            isIntact = target.endsWith(SleepFile.stubOf(in).fileName());
+            isIntact = isCold(target)
+                    ? ColdFile.problemWith(part, Files.size(part)).isEmpty()
+                    : target.endsWith(SleepFile.stubOf(in).fileName());
         } catch (CorruptBytesException | UncheckedIOException _) {
             isIntact = false;
         }

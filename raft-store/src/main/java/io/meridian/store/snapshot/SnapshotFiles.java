@@ -7,11 +7,14 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.store.cold.ColdFile;
+import io.meridian.store.cold.ColdFolder;
 import io.meridian.store.common.DaemonThreads;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.files.DiskSpace;
@@ -29,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves and loads a snapshot: one file with the state, and a hard link to the file of each sleeping database. They have
+ * Saves and loads a snapshot: one file with the state, and a hard link to each file of a sleeping database or of cold values. They have
  * their own checksums, because JRaft does not check content.
  */
 public final class SnapshotFiles {
@@ -157,10 +161,15 @@ public final class SnapshotFiles {
         try {
             long started = nodeClock.nanos();
             CRC32C checksum = new CRC32C();
+            if (!sleep.cold().folder().isEmpty() && state.groupLevel() >= FeatureLevels.LEVEL_4) {
+                cursor.linkColdFiles();
+            }
             long bytes = write(state, cursor, file, checksum);
             if (!writer.addFile(FILE, Description.ofFile(bytes, checksum))) {
                 throw new IOException("JRaft does not accept the file");
             }
+            // While the walk is open, no cold file is deleted.
+            linkColdFiles(cursor, writer);
             // Closed early, because the walk retains old values.
             state.close(cursor);
             sleepers.save(cursor.keys().sleepers(), writer);
@@ -185,6 +194,20 @@ public final class SnapshotFiles {
         } finally {
             state.close(cursor);
         }
+    }
+
+    private void linkColdFiles(SnapshotCursor cursor, SnapshotWriter writer) throws IOException {
+        Map<String, Long> linked = sleep.cold().folder().linkInto(Path.of(writer.getPath()), cursor.coldFiles());
+        for (Map.Entry<String, Long> file : linked.entrySet()) {
+            if (!writer.addFile(file.getKey(), Description.ofLinked(file.getValue()))) {
+                throw new IOException("JRaft does not accept the file " + file.getKey());
+            }
+        }
+    }
+
+    /** About how much another replica must receive for the newest snapshot, apart from sleeping databases. */
+    public long transferBytes() {
+        return newest.fileBytes() + sleep.cold().folder().bytes();
     }
 
     private long write(AppliedState state, SnapshotCursor cursor, Path path, CRC32C checksum) throws IOException {
@@ -262,9 +285,26 @@ public final class SnapshotFiles {
         Path file = directory.resolve(FILE);
         try (InputStream in = Files.newInputStream(file);
                 ExecutorService newLoadPool = newLoadPool()) {
-            GroupState state = SnapshotReader.read(in, commands, newLoadPool, progress, sleep::sleepIfNoRoom);
+            ColdFolder cold = sleep.cold().folder();
+            cold.adoptFrom(directory);
+            GroupState state =
+                    SnapshotReader.read(in, commands, newLoadPool, sleep.cold(), progress, sleep::sleepIfNoRoom);
+            for (long id : state.coldValues().liveBytes().keySet()) {
+                if (!cold.has(id)) {
+                    throw new IOException("its file " + ColdFile.nameOf(id) + " is missing");
+                }
+            }
+            if (Files.size(file) > state.residentBytes()
+                    && ColdFile.idsIn(directory).isEmpty()) {
+                // The next snapshot links the values that have just gone cold, and so frees this one's copy of them.
+                sleep.unsavedBytes().addAndGet(state.coldValues().coldBytes());
+            }
             sleepers.load(directory, state).forEach(stub -> sleep.repair().report(stub, "it is missing"));
-            newest = new Size(Files.size(file), state.residentBytes());
+            newest = new Size(
+                    state.coldValues().coldBytes() > 0
+                            ? Math.min(Files.size(file), state.residentBytes())
+                            : Files.size(file),
+                    state.residentBytes());
             counters.snapshotsLoaded.increment();
             LOG.info(
                     "group {} has loaded a snapshot of {} keys at index {} in {} ms",

@@ -115,6 +115,13 @@ public final class SnapshotInbox {
         throw new IOException("its checksum is wrong");
     }
 
+    /** Rejects a snapshot without one of its cold files, and then all transfers for a while. The others are kept. */
+    IOException lacks(String coldFile) {
+        backOff(DAMAGED_BACKOFF_MAX);
+        return new IOException(
+                "its file " + coldFile + " is unusable on the leader's disk; another leader's snapshot will do");
+    }
+
     /** The folder for the received files of sleeping databases, after deleting all but these from it. */
     Path sleepers(Set<String> wanted) throws IOException {
         deleteSleepers(wanted);

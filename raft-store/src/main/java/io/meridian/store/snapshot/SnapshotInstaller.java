@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.store.cold.ColdFile;
 import io.meridian.store.peer.FileFetcher;
 import io.meridian.store.peer.FileFetcher.ChunkLostException;
 import io.meridian.store.peer.FileFetcher.Range;
@@ -146,14 +147,18 @@ final class SnapshotInstaller extends SnapshotCopier {
     private List<Path> receiveSleepers(LocalSnapshotMetaTable table) throws IOException, InterruptedException {
         Map<String, Long> files = new TreeMap<>();
         for (String name : table.listFiles()) {
-            if (SleepingKeys.isFileName(name)) {
+            if (isLinked(name)) {
                 files.put(name, Description.bytesOf(table.getFileMeta(name)));
             }
         }
         long index = table.getMeta().getLastIncludedIndex();
         return files.isEmpty()
                 ? List.of()
-                : new SleeperTransfer(inbox, snapshots.sleeping(), index).receive(files, newFetcher());
+                : new SleeperTransfer(inbox, snapshots::ownFile, index).receive(files, newFetcher());
+    }
+
+    private static boolean isLinked(String name) {
+        return SleepingKeys.isFileName(name) || ColdFile.isName(name);
     }
 
     private FileFetcher<Answer> newFetcher() {
@@ -175,7 +180,7 @@ final class SnapshotInstaller extends SnapshotCopier {
         if (!table.loadFromIoBufferAsRemote(answer.data().asReadOnlyByteBuffer())
                 || !table.hasMeta()
                 || !table.listFiles().stream()
-                        .filter(name -> !SleepingKeys.isFileName(name))
+                        .filter(name -> !isLinked(name))
                         .toList()
                         .equals(List.of(SnapshotFiles.FILE))) {
             throw new IOException("its metadata does not describe a snapshot");

@@ -48,8 +48,8 @@ final class SnapshotSleepers {
                 }
                 continue;
             }
-            SleepFolder.link(folder.resolve(stub.fileName()), file);
-            if (!writer.addFile(stub.fileName(), Description.ofSleeper(Files.size(file)))) {
+            Folders.link(folder.resolve(stub.fileName()), file);
+            if (!writer.addFile(stub.fileName(), Description.ofLinked(Files.size(file)))) {
                 throw new IOException("JRaft does not accept the file " + stub.fileName());
             }
         }

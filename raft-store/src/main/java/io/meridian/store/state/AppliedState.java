@@ -20,13 +20,14 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.NumberedView;
-import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.query.ReadContext;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.segment.SegmentAppend;
+import io.meridian.store.cold.LockedState;
 import io.meridian.store.lock.GroupLock;
 import io.meridian.store.lock.RecentWriters;
 import io.meridian.store.memory.GroupWalks;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * during a command while it only reads a huge value. Members are thread-safe unless their comment says that they need
  * the lock.
  */
-public final class AppliedState {
+public final class AppliedState implements LockedState {
     private static final String INSTALLING_SNAPSHOT = "the node's replica is installing a snapshot";
 
     private final String group;
@@ -98,7 +99,7 @@ public final class AppliedState {
             RandomGenerator random) {
         this.walks = new GroupWalks(lock, walkMemory, nodeClock::nanos);
         this.nanoTime = nodeClock::nanos;
-        this.entryLock = new EntryLock(lock, walks, writers, nanoTime, this::countOldValues);
+        this.entryLock = new EntryLock(lock, walks, writers, nanoTime, this::beforeYield);
         this.reads = new ReadBatches(nanoTime, random);
         this.group = group;
         this.commands = commands;
@@ -157,7 +158,7 @@ public final class AppliedState {
         entryLock.waker = waker;
     }
 
-    /** Changes which databases are in memory, under the exclusive lock. The replicated state must stay the same. */
+    @Override
     public <T> T change(Function<GroupState, T> action) {
         long stamp = lock.lockExclusively();
         try {
@@ -208,6 +209,7 @@ public final class AppliedState {
     }
 
     /** Runs a reader under the shared lock. The reader must neither keep the state nor change its replicated parts. */
+    @Override
     public <T> T read(Function<GroupState, T> reader) {
         long stamp = lock.lockShared();
         try {
@@ -463,6 +465,11 @@ public final class AppliedState {
     /** Returns, once, what the last entry has added to segments. Applier thread only; needs no lock. */
     public List<SegmentAppend> takeAppends() {
         return state.effects().takeAppends();
+    }
+
+    private void beforeYield() {
+        memory.publish(state);
+        countOldValues();
     }
 
     /** Updates the memory accounting of the running walk. Needs the exclusive lock. */

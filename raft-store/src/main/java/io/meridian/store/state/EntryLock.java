@@ -83,6 +83,7 @@ final class EntryLock implements ReaderGate {
                 || section instanceof Section.ScriptLimit
                 || section instanceof Section.HiddenLimit
                 || section instanceof Section.OverdraftLimit
+                || section instanceof Section.LoadLimit
                 || section instanceof Section.MemoryCeiling
                 || section instanceof Section.Overdrawn
                 || section instanceof Section.Reserve
@@ -130,11 +131,16 @@ final class EntryLock implements ReaderGate {
 
     @Override
     public void wake(int database) {
+        runUnlocked(() -> waker.accept(database));
+    }
+
+    @Override
+    public void runUnlocked(Runnable work) {
         long sinceNanos = nanoTime.getAsLong();
         beforeYield.run();
         unlock();
         try {
-            waker.accept(database);
+            work.run();
         } finally {
             lock();
             // What this thread allocated meanwhile has been accounted for.

@@ -59,6 +59,12 @@ public final class MoveSourceReplica {
         return state.read(group -> group.memoryBytes(database));
     }
 
+    /** The part of those bytes that a copy needs in memory, because it cannot be cold. */
+    public long pinnedBytes(int database) {
+        return state.read(
+                group -> group.memoryBytes(database) - group.coldValues().offloadableBytes(database));
+    }
+
     /** The counters of the database's topics in this group, whether or not the group serves them. */
     public TopicTotals topics(int database) {
         return state.read(group -> group.topics().totals(database));

@@ -10,6 +10,8 @@ public final class StateMemory {
     private volatile long sleepingBytes;
     private volatile long sleepingCount;
     private volatile long stagedBytes;
+    private volatile long coldBytes;
+    private volatile long spillableBytes;
     private volatile long sleepableBytes;
     private volatile long largestSleepableBytes;
 
@@ -19,12 +21,14 @@ public final class StateMemory {
         sleepingBytes = state.residency().sleepingBytes();
         sleepingCount = state.residency().sleepingCount();
         stagedBytes = state.residency().stagedBytes();
+        coldBytes = state.coldValues().coldBytes();
         publishSleepable(state);
     }
 
-    /** Publishes the figures that follow the rules for sleep. Needs the shared lock. */
+    /** Publishes the figures that follow the rules for sleep and cold values. Needs the shared lock. */
     public void publishSleepable(GroupState state) {
         sleepableBytes = state.residency().sleepableBytes();
+        spillableBytes = state.coldValues().spillableBytes();
         largestSleepableBytes = state.residency().largestSleepableBytes();
     }
 
@@ -33,9 +37,22 @@ public final class StateMemory {
         return residentBytes;
     }
 
-    /** The resident bytes that cannot be freed by putting databases to sleep. */
+    /** The resident bytes that cannot be freed by putting databases to sleep, or by making values cold. */
     public long pinnedBytes() {
-        return Math.max(0, residentBytes - sleepableBytes);
+        return Math.max(0, residentBytes - freeableBytes());
+    }
+
+    /** The resident bytes that can. */
+    public long freeableBytes() {
+        return sleepableBytes + spillableBytes;
+    }
+
+    public long coldBytes() {
+        return coldBytes;
+    }
+
+    public long spillableBytes() {
+        return spillableBytes;
     }
 
     public long stagedBytes() {

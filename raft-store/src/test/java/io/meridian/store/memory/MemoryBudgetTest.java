@@ -28,10 +28,11 @@ class MemoryBudgetTest {
         MemoryRules.DatabaseRules small = new MemoryRules.DatabaseRules(Optional.of(100L), Optional.empty());
         room.rules(new MemoryRules(1_000, EvictionPolicy.NOEVICTION, Map.of(1, small)));
 
-        assertThat(room.hasReserve(1, 500, 250)).isTrue();
-        assertThat(room.hasReserve(1, 500, 249)).isFalse();
-        assertThat(room.hasReserve(0, 2_000, -1_000)).isTrue();
-        assertThat(room.hasReserve(0, 100L << 20, 1_000 - (100L << 20))).isFalse();
+        assertThat(room.hasReserve(1, resident(500), 250)).isTrue();
+        assertThat(room.hasReserve(1, resident(500), 249)).isFalse();
+        assertThat(room.hasReserve(0, resident(2_000), -1_000)).isTrue();
+        assertThat(room.hasReserve(0, resident(100L << 20), 1_000 - (100L << 20)))
+                .isFalse();
     }
 
     @Test
@@ -41,24 +42,26 @@ class MemoryBudgetTest {
         assertThat(room.hasSingleLimit())
                 .as("one overdraft could fill the node")
                 .isFalse();
-        assertThat(room.freeBytesFor(1, 0, 900)).isEqualTo(800);
+        assertThat(room.freeBytesFor(1, resident(0), 900)).isEqualTo(800);
 
         used = 900;
         room.rebalance(() -> Map.of(1, 800L, 2, 100L));
 
         assertThat(room.hasSingleLimit()).isFalse();
-        assertThat(room.freeBytesFor(1, 800, 100)).isZero();
-        assertThat(room.freeBytesFor(2, 100, 100)).isEqualTo(77);
+        assertThat(room.freeBytesFor(1, resident(800), 100)).isZero();
+        assertThat(room.freeBytesFor(2, resident(100), 100)).isEqualTo(77);
         assertThat(room.fairShares().largest()).containsExactly(new FairShares.Holder(1, 800));
-        assertThat(room.bytesUntilOverdrawn(1, 800, 50)).isZero();
-        assertThat(room.bytesUntilOverdrawn(1, 801, 49)).isNegative();
-        assertThat(room.hasReserve(1, 801, 49))
+        assertThat(room.bytesUntilOverdrawn(1, resident(800), 50)).isZero();
+        assertThat(room.bytesUntilOverdrawn(1, resident(801), 49)).isNegative();
+        assertThat(room.hasReserve(1, resident(801), 49))
                 .as("workers can still drain a queue")
                 .isTrue();
-        assertThat(room.hasReserve(1, 800, 25)).isTrue();
-        assertThat(room.hasReserve(1, 801, 24)).isFalse();
-        assertThat(room.hasReserve(2, 100, 1)).as("the second to fill the node").isFalse();
-        assertThat(room.bytesUntilOverdrawn(3, 10, 0)).isPositive();
+        assertThat(room.hasReserve(1, resident(800), 25)).isTrue();
+        assertThat(room.hasReserve(1, resident(801), 24)).isFalse();
+        assertThat(room.hasReserve(2, resident(100), 1))
+                .as("the second to fill the node")
+                .isFalse();
+        assertThat(room.bytesUntilOverdrawn(3, resident(10), 0)).isPositive();
 
         room.rules(new MemoryRules(1_000, EvictionPolicy.ALLKEYS_LRU, Map.of()));
         room.rebalance(() -> Map.of(1, 800L, 2, 100L));
@@ -104,15 +107,17 @@ class MemoryBudgetTest {
 
         room.rebalance(() -> Map.of(1, 20_000L, 2, 4_000L, 3, 8_000L));
 
-        assertThat(room.freeBytesFor(1, 20_000, room.freeBytes())).isZero();
-        assertThat(room.freeBytesFor(2, 4_000, room.freeBytes())).isEqualTo(1_000);
-        assertThat(room.freeBytesFor(3, 8_000, room.freeBytes())).isEqualTo(1_000);
-        assertThat(room.freeBytesFor(4, 0, room.freeBytes())).as("a new one").isEqualTo(1_000);
+        assertThat(room.freeBytesFor(1, resident(20_000), room.freeBytes())).isZero();
+        assertThat(room.freeBytesFor(2, resident(4_000), room.freeBytes())).isEqualTo(1_000);
+        assertThat(room.freeBytesFor(3, resident(8_000), room.freeBytes())).isEqualTo(1_000);
+        assertThat(room.freeBytesFor(4, resident(0), room.freeBytes()))
+                .as("a new one")
+                .isEqualTo(1_000);
         used = 32_600;
-        assertThat(room.freeBytesFor(1, 20_000, room.freeBytes()))
+        assertThat(room.freeBytesFor(1, resident(20_000), room.freeBytes()))
                 .as("to give back")
                 .isEqualTo(-600);
-        assertThat(room.freeBytesFor(2, 4_600, room.freeBytes())).isEqualTo(400);
+        assertThat(room.freeBytesFor(2, resident(4_600), room.freeBytes())).isEqualTo(400);
     }
 
     /** Their leaders evict at the same time, before either sees what the other has done. */
@@ -120,15 +125,15 @@ class MemoryBudgetTest {
     void databasesShareTheNodesExcess() {
         room.rules(MemoryRules.of(12_000).withPolicy(EvictionPolicy.ALLKEYS_LRU));
         used = 16_000;
-        assertThat(room.freeBytesFor(1, 12_000, room.freeBytes()))
+        assertThat(room.freeBytesFor(1, resident(12_000), room.freeBytes()))
                 .as("before a tick")
                 .isEqualTo(-3_000);
 
         room.rebalance(() -> Map.of(1, 9_000L, 2, 7_000L));
 
-        assertThat(room.freeBytesFor(1, 9_000, room.freeBytes())).isEqualTo(-2_250);
-        assertThat(room.freeBytesFor(2, 7_000, room.freeBytes())).isEqualTo(-1_750);
-        assertThat(room.freeBytesFor(2, 1, room.freeBytes())).isEqualTo(-1);
+        assertThat(room.freeBytesFor(1, resident(9_000), room.freeBytes())).isEqualTo(-2_250);
+        assertThat(room.freeBytesFor(2, resident(7_000), room.freeBytes())).isEqualTo(-1_750);
+        assertThat(room.freeBytesFor(2, resident(1), room.freeBytes())).isEqualTo(-1);
     }
 
     @Test
@@ -143,9 +148,13 @@ class MemoryBudgetTest {
 
         room.rebalance(() -> Map.of(1, 2_000L, 2, 30_000L));
 
-        assertThat(room.freeBytesFor(1, 2_000, room.freeBytes())).isZero();
+        assertThat(room.freeBytesFor(1, resident(2_000), room.freeBytes())).isZero();
         used = 20_000;
-        assertThat(room.freeBytesFor(1, 2_000, room.freeBytes())).isEqualTo(7_000);
-        assertThat(room.freeBytesFor(2, 18_000, room.freeBytes())).isEqualTo(12_000);
+        assertThat(room.freeBytesFor(1, resident(2_000), room.freeBytes())).isEqualTo(7_000);
+        assertThat(room.freeBytesFor(2, resident(18_000), room.freeBytes())).isEqualTo(12_000);
+    }
+
+    private static DatabaseSize resident(long bytes) {
+        return new DatabaseSize(bytes, bytes);
     }
 }

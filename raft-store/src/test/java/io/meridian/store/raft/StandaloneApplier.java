@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -85,7 +86,8 @@ public final class StandaloneApplier {
                 new DiskSpace(disk, 0),
                 () -> Long.MAX_VALUE,
                 () -> Long.MAX_VALUE,
-                NodeClock.ofSystem());
+                NodeClock.ofSystem(),
+                new Random(1));
         try {
             ReplicaFolder folder =
                     ReplicaFolder.open(Files.createTempDirectory(disk, "replica"), "test", "a", "here/0", List.of("a"));

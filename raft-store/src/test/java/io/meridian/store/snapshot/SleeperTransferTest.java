@@ -32,7 +32,7 @@ final class SleeperTransferTest {
             return CompletableFuture.completedFuture(new Answer(new Status(RaftError.EIO, "no"), ByteString.EMPTY));
         });
 
-        List<Path> received = new SleeperTransfer(inbox, folder, 1).receive(Map.of("a", 1L, "b", 1L), fetcher);
+        List<Path> received = new SleeperTransfer(inbox, folder::resolve, 1).receive(Map.of("a", 1L, "b", 1L), fetcher);
 
         assertThat(received).isEmpty();
         assertThat(askedNanos).hasSize(3);

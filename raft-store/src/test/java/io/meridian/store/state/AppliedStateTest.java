@@ -18,7 +18,7 @@ import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.keyspace.LongQueryException;
+import io.meridian.engine.query.LongQueryException;
 import io.meridian.engine.testing.Batches;
 import io.meridian.engine.value.StringValue;
 import io.meridian.store.common.StoreEnvironment;

@@ -106,6 +106,12 @@ final class DatabaseSettings {
             LimitTypes.IDLE_TIME,
             "The idle time after which this database [leaves memory](../concepts/isolation.md), whatever its size. It also does so "
                     + "earlier when memory is short. Needs feature level 3. If unset, it never sleeps.");
+    static final Setting<Boolean> COLD_VALUES = TABLE.optional(
+            "databases.<database>.cold-values",
+            SettingType.BOOLEAN,
+            "Whether this database's values [go to disk](../guides/cold-values.md) when memory is short, so that it can "
+                    + "exceed `limits.maxmemory`. Needs feature level 4. Use the same value on all nodes. If unset, they do not.");
+
     static final Setting<AccessToken> USER_TOKEN = TABLE.optional(
             "databases.<database>.users.<user>.token",
             SettingType.TOKEN,

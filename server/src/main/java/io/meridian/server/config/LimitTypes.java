@@ -30,6 +30,11 @@ final class LimitTypes {
                 millisOrZero(SettingType.duration(text(limit.min(), MILLIS_OF), text(limit.max(), MILLIS_OF)));
             case SLEEP_AFTER_MILLIS ->
                 new SettingType<>(IDLE_TIME.expected(), IDLE_TIME.parser().andThen(Duration::toMillis), false);
+            case COLD_VALUES ->
+                new SettingType<>(
+                        SettingType.BOOLEAN.expected(),
+                        SettingType.BOOLEAN.parser().andThen(isOn -> isOn ? 1L : 0L),
+                        false);
         };
     }
 
@@ -54,6 +59,7 @@ final class LimitTypes {
                 Optional.of(Long.toString(value));
             case TIME_PER_MINUTE_MILLIS -> Optional.of(value == 0 ? "0s" : text(value, MILLIS_OF));
             case SLEEP_AFTER_MILLIS -> Optional.of(value == 0 ? "never" : text(value, MILLIS_OF));
+            case COLD_VALUES -> Optional.of(Boolean.toString(value == 1));
         };
     }
 

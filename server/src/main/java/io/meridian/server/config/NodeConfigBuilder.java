@@ -543,6 +543,7 @@ final class NodeConfigBuilder {
                 AccessSettings.policyOf(values, name),
                 DatabaseSettings.timeLimitsOf(values, name),
                 values.find(DatabaseSettings.SLEEP_AFTER, name),
+                values.find(DatabaseSettings.COLD_VALUES, name),
                 Optional.empty());
     }
 

@@ -68,7 +68,11 @@ public final class PlanSettings {
             row(
                     Limit.TOPIC_DISK_BYTES,
                     "topic-disk-bytes",
-                    "The disk quota of its topics, in place of `kafka.managed-disk-bytes-max`."));
+                    "The disk quota of its topics, in place of `kafka.managed-disk-bytes-max`."),
+            row(
+                    Limit.COLD_VALUES,
+                    "cold-values",
+                    "Whether its values may [go to disk](../guides/cold-values.md). If unset, they may if its `maxmemory` exceeds the node's."));
 
     private record Row(Limit limit, Setting<Long> setting) {
         String name() {

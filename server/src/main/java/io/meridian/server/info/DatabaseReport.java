@@ -5,8 +5,8 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.query.LongQueryException;
 import io.meridian.engine.script.FunctionLibraries;
 import io.meridian.engine.script.ScriptCache;
 import java.util.List;
@@ -74,10 +74,11 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long aux
         private static Numbered sampled(KeyspaceView keys) {
             keys.expectUnboundedWork();
             long[] counts = new long[3];
-            long cursor = keys.scan(0, SAMPLE_KEYS, (key, value) -> {
+            long cursor = keys.scan(0, SAMPLE_KEYS, (key, _) -> {
                 counts[0]++;
-                counts[1] += keys.expiryOf(key).orElse(KeyspaceView.NEVER) == KeyspaceView.NEVER ? 0 : 1;
-                counts[2] += value.expiringFieldCount() == 0 ? 0 : 1;
+                long expiry = keys.expiryOf(key).orElse(KeyspaceView.NEVER);
+                counts[1] += expiry == KeyspaceView.NEVER ? 0 : 1;
+                counts[2] += keys.nextExpiryOf(key) < expiry ? 1 : 0;
                 return true;
             });
             double scale = cursor == 0 ? 1 : (double) keys.size() / SAMPLE_KEYS;

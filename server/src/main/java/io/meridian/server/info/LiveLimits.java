@@ -26,6 +26,8 @@ import java.util.function.UnaryOperator;
  */
 public final class LiveLimits {
     private final MemoryRules ofFile;
+    private final OptionalInt onlyInFile;
+    // The same, unless it has cold values: its limit is then not the node's.
     private final OptionalInt onlyConfigured;
     private final long configuredMemoryBytes;
     private final long memoryBytesMax;
@@ -46,7 +48,9 @@ public final class LiveLimits {
         List<Database> databases = configured.databases().all();
         Map<Integer, MemoryRules.DatabaseRules> own = new HashMap<>();
         for (Database database : databases) {
-            if (database.maxMemory().isPresent() || database.maxMemoryPolicy().isPresent()) {
+            if (database.maxMemory().isPresent()
+                    || database.maxMemoryPolicy().isPresent()
+                    || database.coldValues().isPresent()) {
                 own.put(database.id(), rulesOf(database));
             }
         }
@@ -54,8 +58,10 @@ public final class LiveLimits {
                 configured.limits().maxMemory().bytesOf(heapBytes),
                 configured.limits().maxMemoryPolicy(),
                 own);
-        this.onlyConfigured =
+        this.onlyInFile =
                 databases.size() == 1 ? OptionalInt.of(databases.getFirst().id()) : OptionalInt.empty();
+        this.onlyConfigured =
+                onlyInFile.stream().filter(id -> !ofFile.hasColdValues(id)).findFirst();
         this.settable = onlyConfigured.isEmpty()
                 ? ofFile
                 : new MemoryRules(
@@ -70,7 +76,7 @@ public final class LiveLimits {
     }
 
     private static MemoryRules.DatabaseRules rulesOf(Database database) {
-        return new MemoryRules.DatabaseRules(database.maxMemory(), database.maxMemoryPolicy());
+        return new MemoryRules.DatabaseRules(database.maxMemory(), database.maxMemoryPolicy(), database.coldValues());
     }
 
     /** Passes the memory rules of each managed database to the store. Call it before the catalog first changes. */
@@ -87,7 +93,7 @@ public final class LiveLimits {
     }
 
     private boolean hasSeveralDatabases() {
-        return onlyConfigured.isEmpty() || managed.size() > (managed.containsKey(onlyConfigured.getAsInt()) ? 1 : 0);
+        return onlyInFile.isEmpty() || managed.size() > (managed.containsKey(onlyInFile.getAsInt()) ? 1 : 0);
     }
 
     /** Records the rules of a managed database; empty once it is removed. */
@@ -119,7 +125,12 @@ public final class LiveLimits {
         MemoryRules.DatabaseRules own = managed.get(database);
         MemoryRules all =
                 own == null ? memory : new MemoryRules(memory.bytesMax(), memory.policy(), Map.of(database, own));
-        return new MemoryRules(all.bytesMaxOf(database), all.policyOf(database), Map.of());
+        return new MemoryRules(
+                all.bytesMaxOf(database),
+                all.policyOf(database),
+                Map.of(
+                        database,
+                        new MemoryRules.DatabaseRules(Optional.empty(), Optional.empty(), Optional.of(false))));
     }
 
     /** Changes the memory rules until the node stops. Synchronized, so that no update is lost. */

@@ -44,6 +44,8 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         lines.add("used_memory_dataset:" + used);
         lines.add("used_memory_dataset_perc:" + percent(used, used));
         lines.add("used_memory_database:" + own.memoryBytes());
+        lines.add("cold_values_bytes:" + store.sleep().cold().coldBytes());
+        lines.add("cold_values_cache_bytes:" + store.sleep().cold().cacheBytes());
         MemoryUsage heap = heap();
         lines.add("allocator_allocated:" + heap.getUsed());
         lines.add("allocator_active:" + heap.getCommitted());
@@ -159,7 +161,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         long maxOfAll = rules.bytesMax();
         long maxOfIt = rules.bytesMaxOf(database);
         // Reports on the limit that will be reached first.
-        boolean isItsOwn = maxOfIt < maxOfAll && (double) usedByIt / maxOfIt > (double) usedByAll / maxOfAll;
+        boolean isItsOwn = maxOfIt != maxOfAll && (double) usedByIt / maxOfIt > (double) usedByAll / maxOfAll;
         long used = isItsOwn ? usedByIt : usedByAll;
         long max = isItsOwn ? maxOfIt : maxOfAll;
         String taken = (isItsOwn ? "The keys and values of this database use " : "Keys and values use ")

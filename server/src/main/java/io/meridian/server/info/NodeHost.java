@@ -161,7 +161,7 @@ public final class NodeHost implements Host {
 
     @Override
     public long memoryBytesMax(int database) {
-        return store.memoryRules().bytesMaxOf(database);
+        return store.memoryRules().residentBytesMaxOf(database);
     }
 
     @Override

@@ -352,6 +352,7 @@ public final class Node implements AutoCloseable {
         sleep.addTo(operations);
         doctor.check("sleeping databases", sleep::findings);
         doctor.check("disk space for sleep", sleep::stalls);
+        doctor.check("cold values", sleep::coldValues);
         GroupOperationRouter groups = new GroupOperationRouter(config.node(), serving::topology, serving.router());
         operations.add("verify", Operation.Role.OPERATE, groups.forAllGroups("verify", verifications));
         components.add(

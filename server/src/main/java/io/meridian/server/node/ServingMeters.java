@@ -20,6 +20,7 @@ import io.meridian.store.Store;
 import io.meridian.store.common.Histogram;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.sleep.SleepScheduler;
+import io.meridian.store.spill.SpillScheduler;
 import io.meridian.store.transport.PeerRegions;
 import java.util.HashMap;
 import java.util.List;
@@ -70,6 +71,7 @@ final class ServingMeters {
     void measure(Serving serving) {
         measureStore(serving);
         measureSleep(serving.store().sleep());
+        measureColdValues(serving.store().sleep().cold());
         measureClients(serving);
         new QueueMeters(meters, serving).register();
         new TopicMeters(serving.store(), serving.router()).register(meters);
@@ -181,10 +183,31 @@ final class ServingMeters {
                 () -> serving.peerTraffic().bytesReceived());
     }
 
+    private void measureColdValues(SpillScheduler cold) {
+        meters.gauge("meridian.cold.bytes", "Memory that the cold values would use.", Map.of(), cold::coldBytes);
+        meters.gauge(
+                "meridian.cold.file.bytes",
+                "Size of the files of cold values, including garbage.",
+                Map.of(),
+                cold::fileBytes);
+        meters.gauge("meridian.cold.cache.bytes", "Memory of the cache of cold values.", Map.of(), cold::cacheBytes);
+        meters.gauge(
+                "meridian.cold.unreadable.values",
+                "Cold values that are known to be unreadable on this node.",
+                Map.of(),
+                cold::unreadableCount);
+        meters.count("meridian.cold.reads", "Cold values read from disk.", Map.of(), cold::reads);
+        meters.count(
+                "meridian.cold.written.bytes",
+                "Bytes written to files of cold values, including by compaction.",
+                Map.of(),
+                cold::writtenBytes);
+    }
+
     private void measureSleep(SleepScheduler sleep) {
         meters.gauge(
                 "meridian.memory.reclaimable.bytes",
-                "The part of the used memory that this node frees when needed, by putting databases to sleep.",
+                "The part of the used memory that this node frees when needed, by putting databases to sleep or making values cold.",
                 Map.of(),
                 sleep::reclaimableBytes);
         meters.gauge(

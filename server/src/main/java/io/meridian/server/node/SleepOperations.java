@@ -126,6 +126,30 @@ final class SleepOperations {
                 .toList();
     }
 
+    List<Finding> coldValues() {
+        List<Finding> found = new ArrayList<>();
+        store.sleep()
+                .cold()
+                .obstacle()
+                .ifPresent(
+                        obstacle -> found.add(
+                                new Finding(
+                                        Finding.Severity.CRITICAL,
+                                        "cold-needs-disk",
+                                        "memory is nearly full, and no value can go cold: " + obstacle,
+                                        "At the limit, writes fail with OOM or evict keys. Remove keys, or enlarge or repair the volume.")));
+        long unreadable = store.sleep().cold().unreadableCount();
+        if (unreadable > 0) {
+            found.add(new Finding(
+                    Finding.Severity.CRITICAL,
+                    "cold-file-damaged",
+                    "cold values that cannot be read: " + unreadable,
+                    "The node keeps asking its peers for a snapshot, so start any that are down. If it has no peer, restore the "
+                            + "database from a backup, or overwrite or delete the keys whose reads fail."));
+        }
+        return found;
+    }
+
     List<Finding> findings() {
         long damaged = store.sleep().damagedCount();
         if (damaged == 0) {

@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,13 +74,22 @@ public final class Disk {
 
     /** Flips a byte in each file whose path within the disk matches, and returns those paths. */
     public List<Path> damage(Pattern paths) {
+        return damage(paths, bytes -> bytes[scheduler.random().nextInt(bytes.length)] ^= 1);
+    }
+
+    /** Like {@link #damage(Pattern)}, but zeroes whole files, of which a single bit would rarely be in use. */
+    public List<Path> overwrite(Pattern paths) {
+        return damage(paths, bytes -> Arrays.fill(bytes, (byte) 0));
+    }
+
+    private List<Path> damage(Pattern paths, Consumer<byte[]> change) {
         try (Stream<Path> all = Files.walk(folder)) {
             List<Path> matching = all.map(folder::relativize)
                     .filter(path -> paths.matcher(path.toString()).matches())
                     .toList();
             for (Path path : matching) {
                 byte[] bytes = Files.readAllBytes(folder.resolve(path));
-                bytes[scheduler.random().nextInt(bytes.length)] ^= 1;
+                change.accept(bytes);
                 Files.write(folder.resolve(path), bytes);
             }
             return matching;

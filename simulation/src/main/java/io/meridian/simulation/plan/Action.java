@@ -43,6 +43,10 @@ public enum Action {
     MISSING_VOLUME(Kind.FAULT),
     /** Sends a database to sleep on one node, and damages its file there. */
     DAMAGED_SLEEP_FILE(Kind.FAULT),
+    /** Values go cold at random on every node that runs meanwhile, until it restarts. */
+    COLD_VALUES(Kind.FAULT),
+    /** Has values go cold on one node, and damages their files there. */
+    DAMAGED_COLD_FILE(Kind.FAULT),
     NODE_PARTITION(Kind.FAULT),
     ONE_WAY_PARTITION(Kind.FAULT),
     REGION_PARTITION(Kind.FAULT),
@@ -80,7 +84,7 @@ public enum Action {
     /** Whether it is a fault that can keep a node from answering. */
     public boolean hindersNodes() {
         return isFault()
-                && !List.of(CLOCK_SKEW, LAGGING_LOG, STALLED_REPAIR, BACKUP_OUTAGE)
+                && !List.of(CLOCK_SKEW, COLD_VALUES, LAGGING_LOG, STALLED_REPAIR, BACKUP_OUTAGE)
                         .contains(this);
     }
 

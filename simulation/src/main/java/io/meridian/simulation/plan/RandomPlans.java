@@ -263,6 +263,9 @@ public final class RandomPlans {
                     machinesBefore + random.nextInt(3),
                     300));
         }
+        if (random.nextBoolean()) {
+            steps.addFirst(new Step(Trigger.IDLE, 0, Action.COLD_VALUES, Target.ANY, 0, 0, 300));
+        }
         return new Plan(seed, shape, random.nextInt(10_000), clientsFor(all), leavesNodeBroken, steps);
     }
 
@@ -378,6 +381,7 @@ public final class RandomPlans {
     private Shape shapeFor(List<Action> actions) {
         boolean needsVoters = actions.contains(Action.LOST_DISK)
                 || actions.contains(Action.DAMAGED_SLEEP_FILE)
+                || actions.contains(Action.DAMAGED_COLD_FILE)
                 || random.nextInt(3) == 0;
         if (isAboutSurvival()) {
             return shapeOf(oneOf(

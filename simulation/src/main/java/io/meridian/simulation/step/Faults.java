@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.step;
 
+import io.meridian.failpoint.Failpoint;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
@@ -201,6 +202,36 @@ final class Faults {
         List<Path> damaged = !node.isServing()
                 ? List.of()
                 : node.disk().damage(Pattern.compile("store/groups/[^/]+/sleeping/db-.*"));
+        announce(attempt, "damaged " + damaged);
+        return damaged.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
+    }
+
+    Effect forceValuesCold(Attempt attempt) {
+        announce(attempt, "values go cold");
+        for (int millis = 0; millis < attempt.step().millis(); millis += 200) {
+            cluster.machines().forEach(Faults::armColdValues);
+            scheduler.sleep(200);
+        }
+        return Effect.DONE;
+    }
+
+    private static void armColdValues(Machine machine) {
+        machine.node()
+                .filter(_ -> machine.isServing())
+                .ifPresent(node -> node.serving().store().failpoints().arm(Failpoint.VALUES_GO_COLD));
+    }
+
+    Effect damageColdFiles(Attempt attempt) {
+        Machine node = dispensable(attempt).orElse(null);
+        if (node == null) {
+            return Effect.NONE;
+        }
+        hasLostCopy = true;
+        armColdValues(node);
+        scheduler.sleep(600);
+        List<Path> damaged = node.isServing()
+                ? node.disk().overwrite(Pattern.compile("store/groups/[^/]+/cold/cold-.*"))
+                : List.of();
         announce(attempt, "damaged " + damaged);
         return damaged.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
     }

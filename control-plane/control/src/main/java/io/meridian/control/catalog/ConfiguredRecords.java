@@ -62,6 +62,7 @@ final class ConfiguredRecords {
         database.time().scriptSteps().ifPresent(limits::setScriptSteps);
         database.time().timePerMinuteMillis().ifPresent(limits::setTimePerMinuteMillis);
         database.sleepAfter().map(Duration::toMillis).ifPresent(limits::setSleepAfterMillis);
+        database.coldValues().ifPresent(limits::setColdValues);
         EvictionPolicy policy = database.maxMemoryPolicy().orElse(nodePolicy);
         return DatabaseRecord.newBuilder()
                 .setId(database.id())

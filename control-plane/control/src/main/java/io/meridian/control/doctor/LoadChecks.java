@@ -140,10 +140,10 @@ public final class LoadChecks {
         private Reply step(KeyspaceView keys) {
             cursor = keys.memoryBytes() < KEY_BYTES_MAX
                     ? 0
-                    : keys.scan(cursor, KEYS_PER_STEP, (key, value) -> {
+                    : keys.scan(cursor, KEYS_PER_STEP, (key, type) -> {
                         long bytes = keys.memoryOf(key).orElse(0);
                         if (bytes >= KEY_BYTES_MAX) {
-                            found.add(big(key, value.type().name(), bytes));
+                            found.add(big(key, type.name(), bytes));
                         }
                         return true;
                     });

@@ -198,7 +198,7 @@ public final class MachineChecks {
                 long bytesMax = rules.bytesMaxOf(database.id());
                 // While it is below an even share, databases with an eviction policy free memory for it.
                 canRunOut |= isNear(bytes, rules.bytesMax() / databases.size());
-                if (bytesMax < rules.bytesMax() && isNear(bytes, bytesMax)) {
+                if (bytesMax != rules.bytesMax() && isNear(bytes, bytesMax)) {
                     found.add(full("database " + database.name(), bytes, bytesMax));
                 }
             }

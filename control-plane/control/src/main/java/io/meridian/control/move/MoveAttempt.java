@@ -265,7 +265,7 @@ final class MoveAttempt {
         MoveSourceReplica keys = source.moveSource();
         long total = keys.memoryBytes(move.getDatabase());
         // The size of a prefix is known only as it is copied.
-        requireMemory(target, to.has(move.getSource()) ? 0 : total);
+        requireMemory(target, to.has(move.getSource()) ? 0 : keys.pinnedBytes(move.getDatabase()));
         long apartMillis = requireClocksAgree(source, target);
         targetSteps.propose(Step.EXPECT, from);
         try (KeyCopier copy =

@@ -28,7 +28,11 @@ public record DatabaseLimits(
         Long messagesPerDay,
 
         @Doc("The size of its topics' records on one replica.") @Nullable
-        Long topicDiskBytes) {
+        Long topicDiskBytes,
+
+        @Doc("1 if its values may go to disk, or 0. If absent, they may if `memory_bytes` exceeds a node's memory.")
+        @Nullable
+        Long coldValues) {
     public static DatabaseLimits of(LimitsRecord limits) {
         return new DatabaseLimits(
                 Limit.MEMORY_BYTES.of(limits),
@@ -41,7 +45,8 @@ public record DatabaseLimits(
                 Limit.TIME_PER_MINUTE_MILLIS.of(limits),
                 Limit.SLEEP_AFTER_MILLIS.of(limits),
                 Limit.MESSAGES_PER_DAY.of(limits),
-                Limit.TOPIC_DISK_BYTES.of(limits));
+                Limit.TOPIC_DISK_BYTES.of(limits),
+                Limit.COLD_VALUES.of(limits));
     }
 
     public @Nullable Long valueOf(Limit limit) {
@@ -57,6 +62,7 @@ public record DatabaseLimits(
             case SLEEP_AFTER_MILLIS -> sleepAfterMillis;
             case MESSAGES_PER_DAY -> messagesPerDay;
             case TOPIC_DISK_BYTES -> topicDiskBytes;
+            case COLD_VALUES -> coldValues;
         };
     }
 }

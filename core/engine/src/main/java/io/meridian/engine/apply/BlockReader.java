@@ -204,6 +204,12 @@ final class BlockReader {
         return bytes;
     }
 
+    /** The number of keys that the last block declares; it must be the next. */
+    long declaredKeys() throws IOException {
+        require(SnapshotCursor.END);
+        return new ByteReader(next.content()).varint();
+    }
+
     /** Reads the last block, with which the stream must end. */
     void readEnd(long keys) throws IOException {
         require(SnapshotCursor.END);

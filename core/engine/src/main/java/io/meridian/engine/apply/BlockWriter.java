@@ -30,8 +30,17 @@ final class BlockWriter {
 
     /** Writes content of any length. */
     void run(int kind, Consumer<ByteWriter> content) {
+        content.accept(beginRun(kind));
+        endRun();
+    }
+
+    /** Starts content of any length, which goes to the result until {@link #endRun}. */
+    ByteWriter beginRun(int kind) {
         beginBlock(kind);
-        content.accept(block);
+        return block;
+    }
+
+    void endRun() {
         endBlock();
     }
 

@@ -37,6 +37,7 @@ public final class DatabaseCursor {
     private final int featureLevel;
     private final long keyCount;
     private final long memoryBytes;
+    private final long eligibleBytes;
     private final List<TablePart> withRows = new ArrayList<>();
     private final List<String> exportWarnings = new ArrayList<>();
     private final List<Segment> segments;
@@ -52,6 +53,7 @@ public final class DatabaseCursor {
         this.state = state;
         this.index = state.appliedIndex();
         this.memoryBytes = state.memoryBytes(database);
+        this.eligibleBytes = state.coldValues().eligibleBytes(database);
         for (TablePart part : state.parts().withTables()) {
             long rowBytes = state.keys().context().rows().bytesOf(part, database);
             if (rowBytes > 0) {
@@ -82,6 +84,11 @@ public final class DatabaseCursor {
     /** The heap bytes of the captured keys when they are in memory, including expired ones. */
     public long memoryBytes() {
         return memoryBytes;
+    }
+
+    /** The part of {@link #memoryBytes} that is known to need no memory in a database with cold values. */
+    public long eligibleBytes() {
+        return eligibleBytes;
     }
 
     /** An empty view that supplies the group time and clock offset at that index; needs no lock. */

@@ -159,6 +159,10 @@ public final class EntryCursor {
                         state.keys().budget().setOverdraftLimit(limit.database(), limit.bytes());
                         yield NONE;
                     }
+                    case Section.LoadLimit limit -> {
+                        state.coldValues().budget().setLimit(limit.database(), limit.bytes());
+                        yield NONE;
+                    }
                     case Section.MemoryCeiling all
                     when all.database() == Section.Overdrawn.ALL -> {
                         if (state.memoryBytes() > all.bytes()) {
@@ -277,9 +281,11 @@ public final class EntryCursor {
                         timer.resume();
                     }
                 }
-                if (writes++ % KeyPrefetcher.COUNT == 0) {
-                    state.items().lookAhead(in, Math.min(KeyPrefetcher.COUNT, section.items() - writes + 1));
-                }
+                int ahead =
+                        writes % KeyPrefetcher.COUNT == 0 ? Math.min(KeyPrefetcher.COUNT, section.items() - writes) : 0;
+                writes++;
+                state.items().coldPrefetch().beforeItem(in, ahead);
+                state.items().lookAhead(in, ahead);
                 EntryContext at = new EntryContext(index, epochMillis, itemSeed());
                 state.effects().begin(section.origin(), section.sequence(), writes);
                 replies[i] = written.written(timer == null ? state.items().apply(in, at) : timed(timer, i, in, at));

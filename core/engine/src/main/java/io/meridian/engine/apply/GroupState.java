@@ -19,13 +19,13 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.eviction.Victims;
 import io.meridian.engine.keyspace.ActiveExpiry;
+import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.Databases;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.NumberedKeyspace;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.OutboundKeys;
-import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.notify.Effects;
@@ -34,6 +34,7 @@ import io.meridian.engine.part.Parts;
 import io.meridian.engine.part.TablePart;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.query.ReadContext;
 import io.meridian.engine.topic.GroupTopics;
 import java.util.List;
 import java.util.Map;
@@ -308,9 +309,16 @@ public final class GroupState {
         return keys.residency();
     }
 
+    /** Which values are on this replica's disk. */
+    public ColdValues coldValues() {
+        return keys.coldValues();
+    }
+
     /** The part of {@link #memoryBytes()} that is on this node's heap. */
     public long residentBytes() {
-        return keys.memoryBytes() - keys.residency().sleepingBytes();
+        return keys.memoryBytes()
+                - keys.residency().sleepingBytes()
+                - keys.coldValues().coldBytes();
     }
 
     public ActiveExpiry activeExpiry() {

@@ -54,6 +54,7 @@ final class Items {
     private final FeedWriter feeds;
     private final List<Publication.Result> published;
     private final KeyPrefetcher prefetcher;
+    private final ColdPrefetch coldPrefetch;
     // Both are reused for every item, to avoid allocation.
     private final ItemReader reader = new ItemReader();
     private final ByteWriter scratch = new ByteWriter(256);
@@ -67,6 +68,7 @@ final class Items {
         this.feeds = new FeedWriter(commands, keys);
         this.published = keys.parts().get(QueuePart.class).published();
         this.prefetcher = new KeyPrefetcher(keys);
+        this.coldPrefetch = new ColdPrefetch(commands, keys);
     }
 
     /**
@@ -169,6 +171,7 @@ final class Items {
         feeds.record(at.epochMillis(), at.seed());
         keys.scriptWork().chargeUnits(keys.workUnits() - unitsBefore);
         keys.scriptWork().endItem();
+        keys.coldValues().requireNoFailure();
         if (outcomes != null) {
             outcomes.endItem(reply, published);
         }
@@ -199,6 +202,10 @@ final class Items {
                 commands.requireAgain(line.args()).spec().has(Flag.FROM_NODES);
             case Transaction transaction -> has(transaction, spec -> spec.has(Flag.FROM_NODES));
         };
+    }
+
+    ColdPrefetch coldPrefetch() {
+        return coldPrefetch;
     }
 
     FeedWriter feeds() {

@@ -5,6 +5,8 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
 import io.meridian.engine.keyspace.KeysSnapshot;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -18,6 +20,7 @@ import java.util.zip.CRC32C;
  * <pre>
  * snapshot = "MERIDSNP" 5 run(1, header) run(2, keys)* block(3, end)
  *          | "MERIDSNP" 6 run(1, header) run(5, stub+) run(2, keys)* block(3, end)     see SleepingKeys
+ *          | "MERIDSNP" 7 run(1, header) run(5, stub*) run(2, keys)* block(3, end)     see linkColdFiles
  * run      = block(kind, start) block(4, more)*        content of any length, split wherever a block is full
  * block    = kind:u8 length:i32 crc:i32 content        crc = CRC32C of kind, length and content
  * header   = level:varint introducedIn:bytes index:varint epochMillis:i64 initialized:u8 seed:i64 incarnation:i64
@@ -33,6 +36,7 @@ public final class SnapshotCursor {
     static final long MAGIC = 0x4d45524944534e50L;
     static final int VERSION = 5;
     static final int VERSION_WITH_STUBS = 6;
+    static final int VERSION_LINKED = 7;
     static final int HEADER = 1;
     static final int KEYS = 2;
     static final int END = 3;
@@ -58,6 +62,8 @@ public final class SnapshotCursor {
     private final Consumer<ByteWriter> auxiliary;
     private final DedupTable replies;
     private final BlockWriter blocks = new BlockWriter();
+    private final Set<Long> coldFiles = new TreeSet<>();
+    private boolean isLinked;
     private boolean isHeaderWritten;
     private boolean isAtEnd;
     private boolean isWritten;
@@ -76,6 +82,19 @@ public final class SnapshotCursor {
         this.keys = keys;
         this.header = header;
         this.replies = replies;
+    }
+
+    /**
+     * Has the snapshot hold the stubs of cold values instead of the values, so that it is complete only with its
+     * {@link #coldFiles}. Call it before the first write. It needs feature level 4.
+     */
+    public void linkColdFiles() {
+        isLinked = true;
+    }
+
+    /** The files that the written stubs refer to. */
+    public Set<Long> coldFiles() {
+        return coldFiles;
     }
 
     /** The applied index of the snapshot. */
@@ -113,15 +132,16 @@ public final class SnapshotCursor {
         blocks.into(to);
         if (!isHeaderWritten) {
             isHeaderWritten = true;
-            blocks.start(MAGIC, keys.sleepers().isEmpty() ? VERSION : VERSION_WITH_STUBS);
+            int version = isLinked ? VERSION_LINKED : keys.sleepers().isEmpty() ? VERSION : VERSION_WITH_STUBS;
+            blocks.start(MAGIC, version);
             blocks.run(HEADER, this::writeHeader);
-            if (!keys.sleepers().isEmpty()) {
+            if (version != VERSION) {
                 blocks.run(STUBS, out -> keys.sleepers().forEach(stub -> stub.writeTo(out)));
             }
         }
         if (!isAtEnd) {
             writtenKeys += keys.takenCount();
-            blocks.run(KEYS, keys::writeTaken);
+            blocks.run(KEYS, isLinked ? out -> keys.writeLinked(out, coldFiles) : keys::writeTaken);
         }
         if (isAtEnd) {
             isWritten = true;

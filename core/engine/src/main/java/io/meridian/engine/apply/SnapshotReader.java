@@ -6,9 +6,12 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.NewerVersionException;
+import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.KeysLoader;
+import io.meridian.engine.keyspace.Spill;
 import io.meridian.engine.part.Parts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,16 +19,20 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
 /** Loads a snapshot that {@link SnapshotCursor} wrote, reading blocks sequentially and decoding them in parallel. */
 public final class SnapshotReader {
+    /** About the least memory that a key takes, cold or not. */
+    private static final int KEY_BYTES = 64;
+
     private final BlockReader blocks;
     private final GroupState state;
     private long keys;
-    private long loadedBytes;
+
     private int lastDatabase = -1;
 
     private SnapshotReader(InputStream in, CommandTable commands) {
@@ -49,18 +56,24 @@ public final class SnapshotReader {
     /** The same, but reports the heap bytes loaded so far after each block; the callback can abort by throwing. */
     public static GroupState read(InputStream in, CommandTable commands, Executor decoders, LongConsumer progress)
             throws IOException {
-        return read(in, commands, decoders, progress, (_, _) -> {});
+        return read(in, commands, decoders, ColdStorage.NONE, progress, (_, _) -> {});
     }
 
-    /** The same, but also reports each database once its keys are loaded; the callback may put it to sleep. */
+    /**
+     * The same, but also reports each database once its keys are loaded; the callback may put it to sleep.
+     *
+     * @param storage has the files that the snapshot links, and takes the values for which there is no room
+     */
     public static GroupState read(
             InputStream in,
             CommandTable commands,
             Executor decoders,
+            ColdStorage storage,
             LongConsumer progress,
             ObjIntConsumer<GroupState> onDatabase)
             throws IOException {
         SnapshotReader reader = new SnapshotReader(in, commands);
+        reader.state.coldValues().storage(storage);
         try {
             reader.read(decoders, progress, onDatabase);
             return reader.state;
@@ -85,9 +98,9 @@ public final class SnapshotReader {
         return header(in, commands).incarnation();
     }
 
-    /** Whether any database is asleep in a snapshot; reads only its first bytes. */
+    /** Whether any database may be asleep in a snapshot; reads only its first bytes. */
     public static boolean hasSleepers(InputStream in) throws IOException {
-        return new BlockReader(in).readVersion(SnapshotCursor.MAGIC) == SnapshotCursor.VERSION_WITH_STUBS;
+        return new BlockReader(in).readVersion(SnapshotCursor.MAGIC) >= SnapshotCursor.VERSION_WITH_STUBS;
     }
 
     /** Reads only which databases are asleep in a snapshot, which is complete only with their files. */
@@ -109,16 +122,16 @@ public final class SnapshotReader {
     /** Reads the header and the stubs; returns the number of keys in all databases. */
     private long readHeader() throws IOException {
         int version = blocks.readVersion(SnapshotCursor.MAGIC);
-        if (version != SnapshotCursor.VERSION && version != SnapshotCursor.VERSION_WITH_STUBS) {
+        if (version < SnapshotCursor.VERSION || version > SnapshotCursor.VERSION_LINKED) {
             throw new CorruptSnapshotException("a snapshot in format " + version
                     + ", written by another version of Meridian; this version reads format " + SnapshotCursor.VERSION
-                    + " or " + SnapshotCursor.VERSION_WITH_STUBS);
+                    + " to " + SnapshotCursor.VERSION_LINKED);
         }
         if (blocks.nextKind() != SnapshotCursor.HEADER) {
             throw new CorruptSnapshotException("snapshot has no header");
         }
         long keyCount = state.loadHeader(blocks.content(SnapshotCursor.HEADER));
-        if (version == SnapshotCursor.VERSION_WITH_STUBS) {
+        if (version != SnapshotCursor.VERSION) {
             ByteReader stubs = blocks.content(SnapshotCursor.STUBS);
             while (!stubs.isAtEnd()) {
                 state.residency().addSleeper(SleepingKeys.readFrom(stubs));
@@ -130,6 +143,7 @@ public final class SnapshotReader {
     private void read(Executor decoders, LongConsumer progress, ObjIntConsumer<GroupState> onDatabase)
             throws IOException {
         long keyCount = readHeader();
+        long awakeKeys = keyCount - state.size();
         KeysLoader loader = state.keys().beginLoading(state.commands().values());
         blocks.readKeys(loader, decoders, block -> {
             if (block.database() != lastDatabase) {
@@ -137,9 +151,9 @@ public final class SnapshotReader {
                 lastDatabase = block.database();
             }
             keys += block.count();
+            makeRoom(block, loader.pendingBytes(), awakeKeys - keys);
             loader.add(block);
-            loadedBytes += block.memoryBytes();
-            progress.accept(loadedBytes);
+            progress.accept(state.residentBytes() + loader.pendingBytes());
         });
         blocks.readEnd(keys);
         finishDatabase(loader, onDatabase);
@@ -148,12 +162,33 @@ public final class SnapshotReader {
         }
     }
 
+    /** Makes the values of a block cold, and then those of complete tables, while the state would not fit. */
+    private void makeRoom(KeysLoader.Block block, long pendingBytes, long keysLeft) {
+        ColdValues cold = state.coldValues();
+        // A table cannot be changed until it is complete, so its values must leave room for its remaining keys.
+        BooleanSupplier fits =
+                () -> cold.storage().makeRoomFor(state.residentBytes() + pendingBytes + keysLeft * KEY_BYTES);
+        try {
+            if (!fits.getAsBoolean() && cold.isEnabled(DatabaseIds.ownerOf(block.database()))) {
+                block.spill(cold.storage());
+            }
+            while (cold.spillableBytes() > 0 && !fits.getAsBoolean()) {
+                Spill spill = cold.beginSpill(Spill.BYTES_MAX).orElseThrow();
+                var _ = spill.write();
+                var _ = spill.finish();
+            }
+        } catch (IOException failed) {
+            if (!cold.storage().fitsHeap(state.residentBytes() + pendingBytes)) {
+                throw new UncheckedIOException(
+                        new IOException("the heap is full, and no value can go cold: " + failed.getMessage(), failed));
+            }
+        }
+    }
+
     private void finishDatabase(KeysLoader loader, ObjIntConsumer<GroupState> onDatabase) {
         loader.finish();
         if (lastDatabase >= 0 && !DatabaseIds.isStaging(lastDatabase)) {
-            long sleepingBefore = state.residency().sleepingBytes();
             onDatabase.accept(state, lastDatabase);
-            loadedBytes -= state.residency().sleepingBytes() - sleepingBefore;
         }
     }
 }

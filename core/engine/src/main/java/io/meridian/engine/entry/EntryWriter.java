@@ -65,6 +65,7 @@ public final class EntryWriter {
     static final int OVERDRAFT_LIMIT = 22;
     static final int MEMORY_CEILING = 23;
     static final int ALL_MEMORY_CEILING = 24;
+    static final int LOAD_LIMIT = 25;
 
     /** The offset of the checksum, which covers the format byte and everything from BODY_AT on. */
     static final int CRC_AT = 1;
@@ -174,6 +175,11 @@ public final class EntryWriter {
             }
             case Section.HiddenLimit limit -> {
                 out.u8(HIDDEN_LIMIT);
+                out.varint(limit.database());
+                out.varint(limit.bytes());
+            }
+            case Section.LoadLimit limit -> {
+                out.u8(LOAD_LIMIT);
                 out.varint(limit.database());
                 out.varint(limit.bytes());
             }

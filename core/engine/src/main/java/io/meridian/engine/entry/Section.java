@@ -54,6 +54,9 @@ public sealed interface Section {
      */
     record OverdraftLimit(int database, long bytes) implements Section {}
 
+    /** Bounds the values that each item of a database may use, because they may be cold. Needs feature level 4. */
+    record LoadLimit(int database, long bytes) implements Section {}
+
     /**
      * Makes a database, or {@link Overdrawn#ALL}, full and {@link Overdrawn} if it is larger than this when the entry
      * begins. The leader cannot know what the entries in flight allocate. It follows the entry's budgets. Needs feature

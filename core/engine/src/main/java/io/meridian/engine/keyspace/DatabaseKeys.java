@@ -62,8 +62,19 @@ final class DatabaseKeys extends DueHeap.Item implements NumberedKeys.Owner {
     /** The size up to which the database may sleep; 0 if it may not. */
     long sleepBytesMax;
 
-    /** {@link #bytes} if the database is resident and may sleep; otherwise 0. */
+    /** The part of {@link #bytes} that is in memory, if the database may sleep; otherwise 0. */
     long sleepableBytes;
+
+    /** Whether its setting and the group's feature level let its values go cold. */
+    boolean isColdEnabled;
+
+    /** The sums of {@link NumberedKeys#cold}; 0 while the database is asleep. */
+    long eligibleBytes;
+
+    long coldBytes;
+
+    /** The eligible bytes that are in memory, if they may go cold and the database may not sleep; otherwise 0. */
+    long spillableBytes;
 
     DatabaseKeys(int id, Databases all) {
         this.id = id;
@@ -113,6 +124,33 @@ final class DatabaseKeys extends DueHeap.Item implements NumberedKeys.Owner {
         } else if (sleepBytesMax > 0) {
             all.residency.recount(this);
         }
+    }
+
+    @Override
+    public void countCold(long moreEligibleBytes, long moreColdBytes) {
+        if (moreEligibleBytes != 0 || moreColdBytes != 0) {
+            eligibleBytes += moreEligibleBytes;
+            coldBytes += moreColdBytes;
+            all.cold.countCold(moreColdBytes);
+            all.residency.recount(this);
+        }
+    }
+
+    /** Puts a table, or none, in the place of a numbered database. */
+    void setTable(int number, @Nullable NumberedKeys keys) {
+        NumberedKeys old = numbered[number];
+        numbered[number] = keys;
+        if (old != null) {
+            countCold(-old.cold.eligibleBytes(), -old.cold.coldBytes());
+        }
+        if (keys != null) {
+            countCold(keys.cold.eligibleBytes(), keys.cold.coldBytes());
+        }
+    }
+
+    /** Cold values that writes bring back must be able to leave again, even after the setting is turned off. */
+    boolean mayGoCold() {
+        return isColdEnabled || coldBytes > 0;
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class Databases {
     final DatabaseMap<DatabaseKeys> byId = new DatabaseMap<>();
 
     /** The keys that restores have loaded so far, by the id of their database. They are in no other index. */
-    private final DatabaseMap<DatabaseKeys> staged = new DatabaseMap<>();
+    final DatabaseMap<DatabaseKeys> staged = new DatabaseMap<>();
 
     /** The resident databases in which a key or a hash field has an expiry. */
     final DueHeap<DatabaseKeys> expiring = new DueHeap<>();
@@ -43,6 +43,7 @@ public final class Databases {
 
     final HiddenTables hidden;
     final Residency residency;
+    final ColdValues cold;
     private final NumberedKeys.Common common;
     private final PartContext context;
     private long size;
@@ -54,6 +55,7 @@ public final class Databases {
         this.context = context;
         this.hidden = new HiddenTables(byId, staged, context, parts.withTables());
         this.residency = new Residency(this, common, context, readers);
+        this.cold = new ColdValues(this, common.inPlace().spilling, context);
     }
 
     @Nullable
@@ -67,6 +69,7 @@ public final class Databases {
             database = new DatabaseKeys(DatabaseIds.ownerOf(id), this);
             if (DatabaseIds.isStaging(id)) {
                 database.isStaged = true;
+                database.isColdEnabled = cold.isEnabled(database.id);
                 staged.put(database.id, database);
             } else {
                 add(database);
@@ -128,7 +131,7 @@ public final class Databases {
     }
 
     void set(DatabaseKeys owner, int number, NumberedKeys keys) {
-        owner.numbered[number] = keys;
+        owner.setTable(number, keys);
         if (!owner.isStaged) {
             attachCopy(owner, number, keys);
         }
@@ -184,7 +187,7 @@ public final class Databases {
         NumberedKeys old = owner.numbered[number];
         if (old != null) {
             owner.count(-old.table.size(), -old.memoryBytes());
-            owner.numbered[number] = null;
+            owner.setTable(number, null);
         }
         if (keys != null) {
             owner.count(keys.table.size(), keys.memoryBytes());
@@ -209,16 +212,23 @@ public final class Databases {
         set(
                 owner,
                 loaded.number(),
-                new NumberedKeys(loaded.keys(), loaded.fieldExpiries(), loaded.index(), common, owner, loaded.bytes()));
+                new NumberedKeys(
+                        loaded.keys(),
+                        loaded.fieldExpiries(),
+                        loaded.index(),
+                        common,
+                        owner,
+                        loaded.bytes(),
+                        loaded.cold()));
     }
 
     /** Removes a numbered database's table without uncounting its keys. A running snapshot takes it over. */
     void detach(DatabaseKeys owner, int number) {
         NumberedKeys keys = owner.numbered[number];
         if (keys != null && keys.part != null) {
-            keys.part.flushed(keys.memoryBytes());
+            keys.part.flushed(keys.memoryBytes() - keys.cold.coldBytes());
         }
-        owner.numbered[number] = null;
+        owner.setTable(number, null);
         if (number == HiddenKeyspace.NUMBER) {
             owner.rows = null;
         }
@@ -285,7 +295,7 @@ public final class Databases {
         };
         byId.forEach(include);
         staged.forEach((database, id) -> include.accept(database, DatabaseIds.stagingOf(id)));
-        return new KeysSnapshot(parts, sleepers, kept);
+        return new KeysSnapshot(parts, sleepers, kept, cold.storage());
     }
 
     /** Follows a change of a database's key ownership or restore lock. */

@@ -71,6 +71,7 @@ public final class GroupKeys {
     private int featureLevel;
     private ReaderGate readers = Supplier::get;
     private boolean isAtomic;
+    private boolean isAmongReaders;
     private boolean suspendsExpiry;
     private long workUnits;
     private RemovalCounts removalCounts = RemovalCounts.NONE;
@@ -182,11 +183,18 @@ public final class GroupKeys {
         // A client may now WATCH a key that this command is about to create. It must record a version from before the
         // command, or EXEC would miss the change.
         version--;
+        isAmongReaders = true;
         try {
             return readers.runShared(work);
         } finally {
+            isAmongReaders = false;
             version++;
         }
+    }
+
+    /** Whether the applier holds only the shared lock, so that it must not change any table. */
+    boolean isAmongReaders() {
+        return isAmongReaders;
     }
 
     /** How many keys and fields have expired or been evicted. */
@@ -200,6 +208,7 @@ public final class GroupKeys {
         parts.all().forEach(part -> part.takeOver(earlier.parts));
         useClock.copyFrom(earlier.useClock);
         removalCounts = earlier.removalCounts;
+        coldValues().storage(earlier.coldValues().storage());
         residency().host(earlier.residency().host());
         earlier.databases.failCopy("this node's replica installed a snapshot");
     }
@@ -252,6 +261,7 @@ public final class GroupKeys {
     /** Resets the per-entry budgets and state. */
     public void beginEntry() {
         budget.beginEntry();
+        coldValues().budget().beginEntry();
         scriptWork.begin();
         effects.beginEntry();
         inPlace.beginMutation();
@@ -269,6 +279,7 @@ public final class GroupKeys {
 
     /** Records the sizes that the entry has changed. */
     public void endEntry(long nowMillis) {
+        coldValues().requireNoFailure();
         core.storage().endEntry(featureLevel, wallSecond(nowMillis), this::usedBytes);
     }
 
@@ -280,6 +291,7 @@ public final class GroupKeys {
     /** Starts the entry's next command or transaction. */
     public void beginItem(int database) {
         budget.beginItem(database);
+        coldValues().budget().beginItem(database);
         core.storage().touch(database);
         if (featureLevel >= ScriptBudget.SEPARATE_LEVEL) {
             scriptWork.beginItem(database);
@@ -296,7 +308,7 @@ public final class GroupKeys {
 
     private @Nullable Value valueOf(Effects.Name name) {
         Object slot = at(name.database(), name.number()).find(name.key());
-        return slot == null ? null : Slot.value(slot);
+        return slot == null ? null : Slot.value(Slot.loaded(slot, coldValues().storage()));
     }
 
     /** The memory budget of the current entry. */
@@ -327,6 +339,10 @@ public final class GroupKeys {
 
     public Residency residency() {
         return databases.residency;
+    }
+
+    public ColdValues coldValues() {
+        return databases.cold;
     }
 
     public Databases databases() {

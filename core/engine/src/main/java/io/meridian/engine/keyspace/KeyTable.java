@@ -177,6 +177,13 @@ final class KeyTable {
         return null;
     }
 
+    /** Replaces the slot of an existing key, which does not count as an access. */
+    void swap(Bytes key, Object slot) {
+        int tag = tagOf(key);
+        TableSegment segment = directory[indexOf(tag)];
+        var _ = replace(segment, segment.find(tag, key), slot);
+    }
+
     private Object replace(TableSegment segment, int position, Object slot) {
         Object old = segment.slotAt(position);
         int oldAddress = segment.addressAt(position);
@@ -410,6 +417,12 @@ final class KeyTable {
             return slot;
         }
 
+        /** The current slot unless it is in a slab, which is not touched. */
+        @Nullable
+        Object object() {
+            return segment.objectAt(position);
+        }
+
         /** The version of {@link #slot}, without a copy. */
         long version() {
             int address = address();
@@ -419,7 +432,7 @@ final class KeyTable {
         /** The size of {@link #slot}, without a copy. */
         long memoryBytes() {
             int address = address();
-            return address == NO_ADDRESS
+            return address == NO_ADDRESS || slabs.isCold(address)
                     ? Slot.memoryBytes(slot())
                     : Slot.packedMemoryBytes(slabs.lengthAt(address), slabs.expiry(address));
         }

@@ -7,16 +7,22 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.cold.ColdRecord;
+import io.meridian.engine.cold.ColdStorage;
+import io.meridian.engine.cold.ColdUsage;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.packed.Slabs;
 import io.meridian.engine.value.ValueTypes;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +62,19 @@ public final class KeysLoader {
             this.bytes = Arrays.stream(slots).mapToLong(Slot::memoryBytes).sum();
         }
 
-        /** The heap bytes of the block's keys and values. */
-        public long memoryBytes() {
-            return bytes;
+        /** Makes the eligible values cold, before the block is added. */
+        public void spill(ColdStorage storage) throws IOException {
+            int[] chosen = IntStream.range(0, slots.length)
+                    .filter(i -> !Slot.isCold(slots[i]) && Slot.eligibleBytes(slots[i]) > 0)
+                    .toArray();
+            if (chosen.length > 0 && number != HiddenKeyspace.NUMBER) {
+                List<ColdRecord> records = storage.append(Arrays.stream(chosen)
+                        .mapToObj(i -> Spill.encode(slots[i]))
+                        .toList());
+                for (int i = 0; i < chosen.length; i++) {
+                    slots[chosen[i]] = Slot.cooled(slots[chosen[i]], records.get(i));
+                }
+            }
         }
 
         public int database() {
@@ -87,6 +103,7 @@ public final class KeysLoader {
         final long size;
         final KeyTable.Builder table;
         final Queue<ExpiryIndex.Run> fieldExpiries = new ArrayDeque<>();
+        final ColdUsage cold = new ColdUsage();
         long nextTag;
         long bytes;
 
@@ -105,7 +122,8 @@ public final class KeysLoader {
             KeyTable keys,
             ExpiryIndex fieldExpiries,
             @Nullable SortedIndex index,
-            long bytes) {}
+            long bytes,
+            ColdUsage cold) {}
 
     /** @param version the highest version that a key may have */
     KeysLoader(SipHash hash, ValueTypes types, long version, Consumer<Table> into) {
@@ -146,11 +164,11 @@ public final class KeysLoader {
 
     private Object read(ByteReader in) {
         int kind = in.u8();
-        if (kind == KeysSnapshot.PACKED) {
+        if (kind == KeysSnapshot.PACKED || kind == KeysSnapshot.COLD) {
             int length = in.count();
             int start = in.take(length);
             byte[] packed = Arrays.copyOfRange(in.array(), start, start + length);
-            PackedString.check(packed);
+            PackedString.check(packed, kind == KeysSnapshot.COLD);
             return packed;
         }
         if (kind != KeysSnapshot.ENTRY) {
@@ -207,10 +225,20 @@ public final class KeysLoader {
         }
         numbered.table.addAll(block.tags, block.slots, block.expiries);
         numbered.bytes += block.bytes;
+        if (block.number != HiddenKeyspace.NUMBER) {
+            for (Object slot : block.slots) {
+                Slot.countIn(numbered.cold, slot, 1);
+            }
+        }
         if (block.fieldExpiries.length > 0) {
             numbered.fieldExpiries.add(ExpiryIndex.Run.of(
                     Slot::nextFieldExpiry, Slabs.NONE, block.fieldExpiries, _ -> Slabs.NO_ADDRESS, block.slots));
         }
+    }
+
+    /** The heap bytes of the added keys that are not visible yet. */
+    public long pendingBytes() {
+        return current == null ? 0 : current.bytes - current.cold.coldBytes();
     }
 
     /** Builds the index of the hidden keys in a table. */
@@ -243,6 +271,7 @@ public final class KeysLoader {
                 keys,
                 new ExpiryIndex(Slot::nextFieldExpiry, Slabs.NONE, numbered.fieldExpiries),
                 isHidden ? indexOf(keys) : null,
-                numbered.bytes + (isHidden ? keys.size() * SortedIndex.ITEM_BYTES : 0)));
+                numbered.bytes + (isHidden ? keys.size() * SortedIndex.ITEM_BYTES : 0),
+                numbered.cold));
     }
 }

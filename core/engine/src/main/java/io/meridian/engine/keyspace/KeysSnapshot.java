@@ -1,24 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
+import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.packed.SlotBatch;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over a group's keys as of its creation, while they keep changing. A group has at most one at a time. */
 public final class KeysSnapshot {
     static final int PACKED = 0;
     static final int ENTRY = 1;
+    static final int COLD = 2;
 
     private final List<SnapshotPart> parts;
     private final List<SleepingKeys> sleepers;
     private final long keyCount;
+    private final ColdSource disk;
     private final SlotBatch taken = new SlotBatch();
     private int current;
     private int takenFrom;
@@ -36,7 +42,8 @@ public final class KeysSnapshot {
         }
     }
 
-    KeysSnapshot(List<SnapshotPart> parts, List<SleepingKeys> sleepers, RetainedBytes retained) {
+    KeysSnapshot(List<SnapshotPart> parts, List<SleepingKeys> sleepers, RetainedBytes retained, ColdSource disk) {
+        this.disk = disk;
         this.sleepers = sleepers;
         this.parts = parts;
         this.keyCount = parts.stream().mapToLong(part -> part.size).sum();
@@ -121,31 +128,73 @@ public final class KeysSnapshot {
     }
 
     /**
-     * Writes the captured keys; needs no lock.
+     * Writes the captured keys, reading any cold values; needs no lock.
      *
      * <pre>
      * keys = database:varint number:u8 all:varint count:varint key*   all = keys of the numbered database
      * key  = 0 packed:bytes                                        see PackedString
      *      | 1 key:bytes expiry:i64 version:varint value           see ValueTypes
+     *      | 2 packed:bytes                                        see ColdStub; only linked, and before all others
      * </pre>
      */
     public void writeTaken(ByteWriter out) {
+        writeTaken(out, stub -> write(out, Slot.loaded(stub, disk)));
+    }
+
+    /** Like {@link #writeTaken(ByteWriter)}, but writes the stubs of cold values, and collects their files. */
+    public void writeLinked(ByteWriter out, Set<Long> files) {
+        writeTaken(out, stub -> {
+            files.add(Slot.stub(stub).record().file());
+            write(out, stub);
+        });
+    }
+
+    private void writeTaken(ByteWriter out, Consumer<Object> writeCold) {
         out.varint(parts.get(takenFrom).database);
         out.u8(parts.get(takenFrom).number);
         out.varint(parts.get(takenFrom).size);
         out.varint(taken.size());
         for (int i = 0; i < taken.size(); i++) {
-            if (taken.isPacked(i)) {
+            if (taken.isCold(i)) {
+                writeCold.accept(taken.get(i));
+            }
+        }
+        for (int i = 0; i < taken.size(); i++) {
+            if (!taken.isPacked(i)) {
+                write(out, taken.get(i));
+            } else if (!taken.isCold(i)) {
                 out.u8(PACKED);
                 taken.writePacked(i, out);
-            } else {
-                KeyEntry entry = (KeyEntry) taken.get(i);
-                out.u8(ENTRY);
-                out.bytes(entry.key, 0, entry.key.length);
-                out.i64(entry.expiry);
-                out.varint(entry.version);
-                ValueTypes.write(out, entry.value);
             }
+        }
+    }
+
+    private static void write(ByteWriter out, Object slot) {
+        if (slot instanceof KeyEntry entry) {
+            out.u8(ENTRY);
+            out.bytes(entry.key, 0, entry.key.length);
+            out.i64(entry.expiry);
+            out.varint(entry.version);
+            ValueTypes.write(out, entry.value);
+        } else {
+            out.u8(Slot.isCold(slot) ? COLD : PACKED);
+            out.bytes(Bytes.of((byte[]) slot));
+        }
+    }
+
+    /** Copies the start of what {@link #writeLinked} wrote, with values for its stubs. The rest needs no change. */
+    public static void expandStubs(ByteReader in, ByteWriter out, ColdSource disk) {
+        out.varint(in.varint());
+        out.u8(in.u8());
+        out.varint(in.varint());
+        out.varint(in.varint());
+        while (!in.isAtEnd()) {
+            int kind = in.u8();
+            if (kind != COLD) {
+                out.u8(kind);
+                return;
+            }
+            write(out, Slot.loaded(in.bytes().toArray(), disk));
         }
     }
 
@@ -159,7 +208,7 @@ public final class KeysSnapshot {
             part.bytes(Slot.key(slot));
             part.i64(Slot.expiry(slot));
             part.varint(Slot.version(slot));
-            ValueTypes.write(part, Slot.value(slot));
+            ValueTypes.write(part, Slot.value(Slot.loaded(slot, disk)));
             sum.add();
         }
     }
@@ -180,7 +229,11 @@ public final class KeysSnapshot {
         for (int i = 0; i < taken.size(); i++) {
             Object slot = taken.get(i);
             if (Slot.effectiveExpiry(slot) > nowMillis) {
-                visitor.visit(parts.get(takenFrom).number, Slot.key(slot), Slot.value(slot), Slot.expiry(slot));
+                visitor.visit(
+                        parts.get(takenFrom).number,
+                        Slot.key(slot),
+                        Slot.value(Slot.loaded(slot, disk)),
+                        Slot.expiry(slot));
             }
         }
     }

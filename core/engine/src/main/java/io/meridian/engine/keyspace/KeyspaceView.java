@@ -16,10 +16,13 @@ import io.meridian.engine.part.Parts;
 import io.meridian.engine.part.RestoreLocks;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
+import io.meridian.engine.query.CacheMisses;
+import io.meridian.engine.query.LongQueryException;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueType;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -98,6 +101,11 @@ public interface KeyspaceView {
     /** Makes {@link #chargeWork} throw after a few thousand units; for queries on threads that must not be held up. */
     void requireShort();
 
+    /** The cold values that a short query needs; null unless its reply is void for lack of them. */
+    default @Nullable CacheMisses cacheMisses() {
+        return null;
+    }
+
     /** How this query may release the group's lock between slices of its work; null if it must see a single state. */
     default @Nullable LockPause pause() {
         return null;
@@ -120,6 +128,9 @@ public interface KeyspaceView {
 
     /** Like {@link #find(Bytes)}, but does not count as an access for LRU and LFU. */
     Optional<Value> peek(Bytes key);
+
+    /** The type of what {@link #peek} would return. It reads no cold value. */
+    Optional<ValueType> typeOf(Bytes key);
 
     /**
      * A key's access statistics on this node; empty if the key is missing. Inside a log entry the result is a constant,
@@ -177,12 +188,12 @@ public interface KeyspaceView {
      * <p>It examines {@code count} keys or slightly more; expired keys count but are not visited. As with Redis' SCAN,
      * a key that exists during a whole iteration is visited at least once.
      *
-     * @param visitor receives key and value; its result is ignored
+     * @param visitor receives key and type; its result is ignored
      */
-    long scan(long cursor, int count, BiPredicate<Bytes, Value> visitor);
+    long scan(long cursor, int count, BiPredicate<Bytes, ValueType> visitor);
 
     /** Visits every unexpired key until the visitor returns false. */
-    void forEach(BiPredicate<Bytes, Value> visitor);
+    void forEach(BiPredicate<Bytes, ValueType> visitor);
 
     /** Call this from a visitor that collects keys: a visited key may be a slice of a copy of its whole value. */
     Bytes keep(Bytes visitedKey);

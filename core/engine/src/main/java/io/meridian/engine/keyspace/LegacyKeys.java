@@ -44,7 +44,7 @@ public final class LegacyKeys {
         int kind = in.u8();
         if (kind == KeysSnapshot.PACKED) {
             byte[] packed = in.bytes().toArray();
-            PackedString.check(packed);
+            PackedString.check(packed, false);
             Value value = new StringValue(PackedString.value(packed));
             return KeyEntry.of(
                     PackedString.key(packed).toArray(),

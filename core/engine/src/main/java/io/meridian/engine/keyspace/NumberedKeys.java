@@ -5,6 +5,7 @@ import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.cold.ColdUsage;
 import io.meridian.engine.database.RemovalHistory;
 import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.AccessStamps;
@@ -17,7 +18,9 @@ import io.meridian.engine.packed.Slabs;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,10 @@ final class NumberedKeys {
     final ExpiryIndex expiries;
     final ExpiryIndex fieldExpiries;
     final AccessStamps stamps;
+    final ColdUsage cold;
+
+    /** The tag from which values are next sampled to go cold. */
+    long spillTag;
 
     /** The slots in the order of their keys; null unless this is the hidden keyspace. */
     final @Nullable SortedIndex index;
@@ -77,6 +84,9 @@ final class NumberedKeys {
 
         /** Accounts for a change of the keys. */
         void count(long moreKeys, long moreBytes);
+
+        /** Accounts for a change of {@link NumberedKeys#cold}. */
+        void countCold(long moreEligibleBytes, long moreColdBytes);
 
         /** Records that the earliest expiry of a numbered database has changed. */
         void reschedule();
@@ -112,7 +122,8 @@ final class NumberedKeys {
                 isHidden ? new SortedIndex(Slot::compareKey, List.of()) : null,
                 common,
                 owner,
-                0);
+                0,
+                new ColdUsage());
     }
 
     /**
@@ -128,8 +139,10 @@ final class NumberedKeys {
             @Nullable SortedIndex index,
             Common common,
             Owner owner,
-            long bytes) {
+            long bytes,
+            ColdUsage cold) {
         this.table = table;
+        this.cold = cold;
         this.expiries = table.expiries();
         this.fieldExpiries = fieldExpiries;
         this.index = index;
@@ -244,6 +257,7 @@ final class NumberedKeys {
             inPlace.undo.replaced(this, key, old, false);
         }
         count(old == null ? 1 : 0, Slot.memoryBytes(slot) - (old == null ? 0 : Slot.memoryBytes(old)));
+        countCold(old, slot);
         if (old == null) {
             fieldExpiries.add(NO_ADDRESS, slot);
         } else {
@@ -260,6 +274,32 @@ final class NumberedKeys {
     @Nullable
     Object remove(Bytes key) {
         return remove(key, true);
+    }
+
+    /** Moves a key's value to or from the disk. Nothing that a command, a snapshot or a move could see changes. */
+    void swap(Object slot, Object replacement) {
+        table.swap(Slot.key(slot), replacement);
+        countCold(slot, replacement);
+        long growth = Slot.memoryBytes(replacement) - Slot.memoryBytes(slot);
+        if (growth != 0) {
+            // As after loading a snapshot, the account follows what the value now reports.
+            count(0, growth);
+        }
+    }
+
+    private void countCold(@Nullable Object removed, @Nullable Object added) {
+        if (index != null) {
+            return;
+        }
+        long eligibleBefore = cold.eligibleBytes();
+        long coldBefore = cold.coldBytes();
+        if (removed != null) {
+            Slot.countIn(cold, removed, -1);
+        }
+        if (added != null) {
+            Slot.countIn(cold, added, 1);
+        }
+        owner.countCold(cold.eligibleBytes() - eligibleBefore, cold.coldBytes() - coldBefore);
     }
 
     /** Removes a key for a rollback, outside the removal history: replicas may differ in the keys that they save. */
@@ -285,6 +325,7 @@ final class NumberedKeys {
                 removals.removed(tag, Slot.version(old));
             }
             count(-1, -Slot.memoryBytes(old));
+            countCold(old, null);
             fieldExpiries.remove(NO_ADDRESS, old);
             reschedule();
         }
@@ -323,12 +364,13 @@ final class NumberedKeys {
     /** Completes an in-place change that {@link #beforeChange} prepared. */
     void changed(Bytes key, KeyEntry entry, long version) {
         entry.version = version;
-        count(0, inPlace.growth(entry));
         long nextFieldExpiry = entry.value.nextFieldExpiry();
         if (entry instanceof FieldExpiryEntry expiring) {
             updateFieldExpiries(expiring, nextFieldExpiry);
             reschedule();
-        } else if (nextFieldExpiry != KeyspaceView.NEVER) {
+        }
+        inPlace.countGrowth(this, entry);
+        if (nextFieldExpiry != Slot.nextFieldExpiry(entry)) {
             FieldExpiryEntry first = new FieldExpiryEntry(entry);
             put(key, first);
             inPlace.beforeChange(first);
@@ -353,6 +395,8 @@ final class NumberedKeys {
             changed(key, entry, version);
             expiries.add(NO_ADDRESS, entry);
             reschedule();
+        } else if (Slot.isCold(slot)) {
+            put(key, Slot.stub(slot).pack(key, expiry, version));
         } else {
             put(key, PackedString.pack(key, PackedString.value((byte[]) slot), expiry, version));
         }
@@ -403,9 +447,13 @@ final class NumberedKeys {
         @Nullable
         Undo undo;
 
+        /** The entries that a {@link Spill} is writing, and that have not been prepared for a change since. */
+        final Set<Object> spilling = new LinkedHashSet<>();
+
         // The entries that the running mutation may change in place, each with its last accounted size.
         private @Nullable KeyEntry[] open = new @Nullable KeyEntry[4];
         private long[] openBytes = new long[4];
+        private long[] openEligibleBytes = new long[4];
         private int openCount;
 
         /** Forgets the entries of the previous mutation. */
@@ -420,21 +468,31 @@ final class NumberedKeys {
         void beforeChange(KeyEntry entry) {
             if (openCount == open.length) {
                 open = Arrays.copyOf(open, openCount * 2);
+                openEligibleBytes = Arrays.copyOf(openEligibleBytes, openCount * 2);
                 openBytes = Arrays.copyOf(openBytes, openCount * 2);
             }
+            if (!spilling.isEmpty()) {
+                spilling.remove(entry);
+            }
+            openEligibleBytes[openCount] = Slot.eligibleBytes(entry);
             open[openCount] = entry;
             openBytes[openCount] = Slot.memoryBytes(entry);
             openCount++;
         }
 
-        /** How many bytes an entry has grown since it was last recorded; negative if it has shrunk. */
-        long growth(KeyEntry entry) {
+        /** Accounts for how much an entry has grown or shrunk since it was last recorded. */
+        void countGrowth(NumberedKeys keys, KeyEntry entry) {
             // Search newest first, because a command changes one value at a time.
             for (int i = openCount - 1; i >= 0; i--) {
                 if (open[i] == entry) {
                     long before = openBytes[i];
                     openBytes[i] = Slot.memoryBytes(entry);
-                    return openBytes[i] - before;
+                    keys.count(0, openBytes[i] - before);
+                    long moreEligible = Slot.eligibleBytes(entry) - openEligibleBytes[i];
+                    openEligibleBytes[i] += moreEligible;
+                    keys.cold.addResident(moreEligible);
+                    keys.owner.countCold(moreEligible, 0);
+                    return;
                 }
             }
             throw new IllegalStateException("a value was changed in place without findToChange");

@@ -87,7 +87,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public <V extends Value> Optional<V> findToChange(Bytes key, Class<V> type) {
-        Object slot = touchedSlotOf(key);
+        Object slot = slotToUse(key);
         if (slot == null) {
             return Optional.empty();
         }
@@ -128,12 +128,15 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
             put(key, new StringValue(more), NEVER);
             return more.length();
         }
-        return overwrite(key, Slot.typed(slot, StringValue.class).peek().length(), more);
+        return overwrite(
+                key,
+                Slot.typed(warmed(held(), key, slot), StringValue.class).peek().length(),
+                more);
     }
 
     @Override
     public long overwrite(Bytes key, int offset, Bytes patch) {
-        Object slot = touchedSlotOf(key);
+        Object slot = slotToUse(key);
         if (slot instanceof KeyEntry entry) {
             StringValue old = Slot.typed(slot, StringValue.class);
             held().beforeChange(key, entry);

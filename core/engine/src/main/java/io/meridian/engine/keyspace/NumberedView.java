@@ -6,6 +6,11 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.cold.ColdStorage;
+import io.meridian.engine.cold.ColdStub;
+import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.CommandReads;
+import io.meridian.engine.cold.LoadBudget;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
 import io.meridian.engine.database.SleepingKeys;
@@ -20,11 +25,15 @@ import io.meridian.engine.part.DatabasePart;
 import io.meridian.engine.part.RestoreLocks;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
+import io.meridian.engine.query.CacheMisses;
+import io.meridian.engine.query.LongQueryException;
+import io.meridian.engine.query.ReadContext;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.usage.StorageByDay;
 import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueType;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -61,6 +70,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     // The number of sibling views created. Each gets its own seed, so a transaction's commands draw different numbers.
     private long siblings;
     private @Nullable ScriptBudget scriptWork;
+    // Only the root has the misses, but each view, and so each command, has its own reads.
+    private @Nullable CacheMisses cacheMisses;
+    private @Nullable CommandReads coldReads;
     // Not inherited by siblings: the commands of a transaction or script must see one state.
     private @Nullable LockPause pause;
 
@@ -410,23 +422,73 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public Optional<Value> find(Bytes key) {
-        Object slot = counted(key, touchedSlotOf(key));
-        return slot == null ? Optional.empty() : Optional.of(valueOf(slot));
+        return Optional.ofNullable(valueOf(counted(key, slotToUse(key))));
     }
 
     @Override
     public <V extends Value> Optional<V> find(Bytes key, Class<V> type) {
-        Object slot = counted(key, touchedSlotOf(key));
-        return slot == null ? Optional.empty() : Optional.of(Slot.checked(valueOf(slot), type));
+        Value value = valueOf(counted(key, slotToUse(key)));
+        return value == null ? Optional.empty() : Optional.of(Slot.checked(value, type));
     }
 
     @Override
     public Optional<Value> peek(Bytes key) {
-        Object slot = counted(key, slotOf(key));
-        return slot == null ? Optional.empty() : Optional.of(valueOf(slot));
+        // No caller keeps several peeked values, and change feeds peek at any number.
+        coldReads = null;
+        return Optional.ofNullable(valueOf(counted(key, slotOf(key))));
     }
 
-    private Value valueOf(Object slot) {
+    @Override
+    public Optional<ValueType> typeOf(Bytes key) {
+        return Optional.ofNullable(counted(key, slotOf(key))).map(this::typeIn);
+    }
+
+    private ValueType typeIn(Object slot) {
+        return Slot.type(slot, keys.coldValues().storage());
+    }
+
+    @Override
+    public @Nullable CacheMisses cacheMisses() {
+        return root.cacheMisses;
+    }
+
+    /** Reads a value that stays cold; null if a short query must run again with it. */
+    private @Nullable Value coldValueOf(ColdStub stub) {
+        ColdStorage storage = keys.coldValues().storage();
+        if (root.mustBeShort) {
+            Value cached = storage.cached(stub.record());
+            if (cached == null) {
+                CacheMisses all = root.cacheMisses == null ? new CacheMisses(storage) : root.cacheMisses;
+                root.cacheMisses = all;
+                root.suppressesKeyMiss = true;
+                all.add(stub);
+            }
+            return cached;
+        }
+        CommandReads reads = coldReads == null ? new CommandReads(storage) : coldReads;
+        coldReads = reads;
+        if (isReplicated()) {
+            return keys.coldValues().readForEntry(() -> reads.read(stub, Long.MAX_VALUE));
+        }
+        try {
+            return reads.read(stub, LoadBudget.BYTES_MAX);
+        } catch (ColdValueException _) {
+            throw new CommandException(Errors.VALUE_UNREADABLE);
+        }
+    }
+
+    /** Whether every replica runs this view's command, as part of an entry. */
+    private boolean isReplicated() {
+        return !root.exposesAccessStats;
+    }
+
+    private @Nullable Value valueOf(@Nullable Object slot) {
+        if (slot == null) {
+            return null;
+        }
+        if (Slot.isCold(slot)) {
+            return coldValueOf(Slot.stub(slot));
+        }
         copiedBytes += slot instanceof byte[] packed ? packed.length : 0;
         return NumberedKeys.mayCopy(copiedBytes) ? Slot.value(slot) : awake().sharedValue(slot);
     }
@@ -525,13 +587,13 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
-    public long scan(long cursor, int count, BiPredicate<Bytes, Value> visitor) {
+    public long scan(long cursor, int count, BiPredicate<Bytes, ValueType> visitor) {
         if (cursor < 0 || cursor >= KeyTable.TAG_END) {
             return 0;
         }
         long next = held().visitFrom(cursor, Math.max(1, count), slot -> {
             if (isVisible(slot)) {
-                var _ = visitor.test(Slot.key(slot), Slot.value(slot));
+                var _ = visitor.test(Slot.key(slot), typeIn(slot));
             }
             return 1;
         });
@@ -539,10 +601,10 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
-    public void forEach(BiPredicate<Bytes, Value> visitor) {
+    public void forEach(BiPredicate<Bytes, ValueType> visitor) {
         KeyTable.Cursor cursor = held().table.cursorFrom(0);
         while (cursor.advance()) {
-            if (isVisible(cursor.slot()) && !visitor.test(Slot.key(cursor.slot()), Slot.value(cursor.slot()))) {
+            if (isVisible(cursor.slot()) && !visitor.test(Slot.key(cursor.slot()), typeIn(cursor.slot()))) {
                 return;
             }
         }
@@ -570,12 +632,12 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** The number of successful lookups in this view and its siblings. */
     public int hits() {
-        return root.hits;
+        return root.cacheMisses == null ? root.hits : 0;
     }
 
     /** The number of failed lookups in this view and its siblings. */
     public int misses() {
-        return root.misses;
+        return root.cacheMisses == null ? root.misses : 0;
     }
 
     @Override
@@ -602,12 +664,25 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         return slot == null || isSlotExpired(slot) ? null : slot;
     }
 
-    /** Like {@link #slotOf}, and records the access for LRU and LFU. */
-    final @Nullable Object touchedSlotOf(Bytes key) {
+    /** Like {@link #slotOf}, and records the access for LRU and LFU. In an entry it warms the value. */
+    final @Nullable Object slotToUse(Bytes key) {
         NumberedKeys held = heldFor(key);
         Object slot = held.findAndTouch(
                 key, held.isLfu() ? seed() : 0, root.exposesAccessStats ? number : AccessStamps.IN_ENTRY);
-        return slot == null || isSlotExpired(slot) ? null : slot;
+        if (slot == null || isSlotExpired(slot)) {
+            return null;
+        }
+        return isReplicated() ? warmed(held, key, slot) : slot;
+    }
+
+    /** Charges an entry for a value, and warms it unless readers are admitted. */
+    final Object warmed(NumberedKeys held, Bytes key, Object slot) {
+        ColdValues cold = keys.coldValues();
+        // A command that has changed the key can no longer be refused.
+        if (cold.budget().isLimited() && !(this instanceof Keyspace && Slot.version(slot) == keys.version())) {
+            cold.budget().count(number, key, Slot.eligibleBytes(slot));
+        }
+        return Slot.isCold(slot) && !keys.isAmongReaders() ? cold.warm(held, slot) : slot;
     }
 
     /** Whether iteration returns a slot; the group may hold keys that are moving in or out. */

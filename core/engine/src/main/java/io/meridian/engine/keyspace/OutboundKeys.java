@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.part.OutboundMove;
@@ -60,19 +61,21 @@ public final class OutboundKeys implements NumberedKeys.Copy {
     /** The data captured under one hold of the lock. */
     public static final class Batch {
         private final long aheadMillis;
+        private final ColdSource disk;
         private final List<Consumer<ByteWriter>> items = new ArrayList<>();
         private long bytes;
         private Bytes largest = Bytes.EMPTY;
         private long largestBytes;
         private boolean hasFirstHidden;
 
-        private Batch(long aheadMillis) {
-            this.aheadMillis = aheadMillis;
+        private Batch(GroupKeys keys) {
+            this.aheadMillis = keys.aheadMillis();
+            this.disk = keys.coldValues().storage();
         }
 
         private long add(int number, Object slot) {
             Object frozen = Slot.frozen(slot);
-            items.add(out -> MovedBatch.write(out, number, frozen));
+            items.add(out -> MovedBatch.write(out, number, Slot.loaded(frozen, disk)));
             long size = Slot.memoryBytes(slot);
             bytes += size;
             // The name is shown to operators, and that of a hidden key means nothing to them.
@@ -191,7 +194,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
         if (hasTakenChanged) {
             return takeChanged();
         }
-        Batch batch = new Batch(keys.aheadMillis());
+        Batch batch = new Batch(keys);
         int walked = number;
         tag = keys.at(database, number)
                 .visitFrom(
@@ -221,7 +224,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
     }
 
     private Batch takeChanged(long bytesMax) {
-        Batch batch = new Batch(keys.aheadMillis());
+        Batch batch = new Batch(keys);
         for (Iterator<Effects.Name> names = changed.iterator(); names.hasNext() && batch.bytes < bytesMax; ) {
             Effects.Name name = names.next();
             names.remove();

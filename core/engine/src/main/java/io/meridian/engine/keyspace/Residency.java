@@ -6,6 +6,7 @@ import io.meridian.engine.Digest;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.eviction.AccessClock;
@@ -178,6 +179,7 @@ public final class Residency {
     }
 
     void review(DatabaseKeys database) {
+        database.isColdEnabled = databases.cold.isEnabled(database.id);
         RestoreLock lock = context.restoreLocks().of(database.id);
         database.isBeingReplaced = lock.isCancellable(lock.id());
         if (database.isBeingReplaced) {
@@ -192,7 +194,12 @@ public final class Residency {
 
     void recount(DatabaseKeys database) {
         long bytes = database.bytes;
-        long now = bytes >= SLEEP_BYTES_MIN && bytes <= database.sleepBytesMax && database.stub == null ? bytes : 0;
+        boolean maySleep = bytes >= SLEEP_BYTES_MIN
+                && bytes <= database.sleepBytesMax
+                && database.stub == null
+                && !databases.cold.isTooLargeToSleep(database);
+        long now = maySleep ? bytes - database.coldBytes : 0;
+        databases.cold.recount(database, maySleep);
         sleepableBytes += now - database.sleepableBytes;
         database.sleepableBytes = now;
         if (now > largestSleepableBytes() && !database.isBeingReplaced) {
@@ -214,16 +221,26 @@ public final class Residency {
         }
     }
 
+    /** Whether a command of this database is being applied, although readers may be admitted. */
+    boolean isInUseByEntry(DatabaseKeys database) {
+        return database.id == pinned;
+    }
+
     private boolean isPinned(DatabaseKeys database) {
         return database.id == pinned || databases.isBeingCopied(database.id);
     }
 
-    /** Starts copying a database's keys for its file; null if it is asleep, has no keys, or the level is too low. */
+    /** Starts copying a database's keys for its file; null if it is asleep, has no keys or too many, or the level is too low. */
     public @Nullable Departure beginSleep(int database) {
         DatabaseKeys keys = databases.find(database);
-        boolean isPossible = keys != null && keys.stub == null && keys.size > 0 && database != pinned;
+        boolean isPossible = keys != null
+                && keys.stub == null
+                && keys.size > 0
+                && database != pinned
+                && !databases.cold.isTooLargeToSleep(keys);
         return isPossible && context.featureLevel() >= FeatureLevels.LEVEL_3
-                ? new Departure(Objects.requireNonNull(keys), databases.hidden.summarize(keys))
+                ? new Departure(
+                        Objects.requireNonNull(keys), databases.hidden.summarize(keys), databases.cold.storage())
                 : null;
     }
 
@@ -241,7 +258,7 @@ public final class Residency {
         private final List<SleepingKeys.Counts> counts = new ArrayList<>();
         private final KeysSnapshot keys;
 
-        private Departure(DatabaseKeys database, SleepingKeys.Hidden hidden) {
+        private Departure(DatabaseKeys database, SleepingKeys.Hidden hidden, ColdSource disk) {
             this.database = database;
             this.changes = database.changes;
             this.bytes = database.bytes;
@@ -263,7 +280,7 @@ public final class Residency {
                             held.expiries.meanTtlMillis(0)));
                 }
             }
-            this.keys = new KeysSnapshot(parts, List.of(), none);
+            this.keys = new KeysSnapshot(parts, List.of(), none, disk);
         }
 
         /** The file that already holds these keys, because they were only read since they woke; otherwise null. */

@@ -133,7 +133,7 @@ public final class Savepoint implements NumberedKeys.Undo {
         var _ = group.databases().addTable(owner, number);
         SnapshotPart part = table.part;
         if (part != null) {
-            onCommit(() -> part.flushed(table.memoryBytes()));
+            onCommit(() -> part.flushed(table.memoryBytes() - table.cold.coldBytes()));
         }
     }
 

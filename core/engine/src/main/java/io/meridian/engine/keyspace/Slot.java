@@ -3,18 +3,23 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
+import io.meridian.engine.cold.ColdRecord;
+import io.meridian.engine.cold.ColdSource;
+import io.meridian.engine.cold.ColdStub;
+import io.meridian.engine.cold.ColdUsage;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueType;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Accessors for a slot, which is a key with its value: either a {@link PackedString} array or a {@link KeyEntry}. A
- * table stores most packed strings in slabs, and hands out copies.
+ * table stores most packed strings in slabs, and hands out copies. The array of a cold value holds a {@link ColdStub}.
  */
 final class Slot {
     // The cost of a table position (tag, reference and access stamp at a load of two thirds), and of a position in the
@@ -37,7 +42,76 @@ final class Slot {
                 : slot instanceof KeyEntry entry ? entry.key.length : 0;
     }
 
+    static boolean isCold(@Nullable Object slot) {
+        return slot instanceof byte[] packed && PackedString.isCold(packed);
+    }
+
+    /** The stub in a slot that {@link #isCold}. */
+    static ColdStub stub(Object slot) {
+        return ColdStub.in((byte[]) slot);
+    }
+
+    /** The same key with its value in a record. */
+    static Object cooled(Object slot, ColdRecord record) {
+        int type = slot instanceof KeyEntry entry
+                ? entry.value.type().tag()
+                : isCold(slot) ? stub(slot).type() : ColdStub.PACKED;
+        return new ColdStub(record, Math.toIntExact(valueBytes(slot)), type)
+                .pack(key(slot), expiry(slot), version(slot));
+    }
+
+    /** The slot that a cold one was made from, given its value. */
+    static Object warmed(Object slot, Value value) {
+        return stub(slot).type() == ColdStub.PACKED
+                ? PackedString.pack(key(slot), ((StringValue) value).peek(), expiry(slot), version(slot))
+                : new KeyEntry(key(slot).toArray(), value, expiry(slot), version(slot));
+    }
+
+    /** The slot with its value, which is read from the disk if it is cold. */
+    static Object loaded(Object slot, ColdSource disk) {
+        return isCold(slot) ? warmed(slot, disk.decode(stub(slot).record())) : slot;
+    }
+
+    static ValueType type(Object slot, ColdSource disk) {
+        if (slot instanceof KeyEntry entry) {
+            return entry.value.type();
+        }
+        return isCold(slot) && stub(slot).type() != ColdStub.PACKED
+                ? disk.types().withTag(stub(slot).type())
+                : StringValue.TYPE;
+    }
+
+    /** See {@link ColdStub#eligibleBytes}; it is the same whether or not the value is cold. */
+    static long eligibleBytes(Object slot) {
+        return nextFieldExpiry(slot) == KeyspaceView.NEVER ? ColdStub.eligibleBytes(valueBytes(slot)) : 0;
+    }
+
+    private static long valueBytes(Object slot) {
+        if (slot instanceof byte[] packed) {
+            return isCold(slot) ? stub(slot).valueBytes() : packed.length - PackedString.keyEnd(packed);
+        }
+        return ((KeyEntry) slot).value.memoryBytes();
+    }
+
+    /** The part of {@link #memoryBytes} that is on the heap. */
+    static long residentBytes(Object slot) {
+        return memoryBytes(slot) - (isCold(slot) ? eligibleBytes(slot) : 0);
+    }
+
+    /** Counts a slot that is added to a table, with the sign 1, or removed, with -1. */
+    static void countIn(ColdUsage usage, Object slot, int sign) {
+        if (isCold(slot)) {
+            usage.add(stub(slot), sign);
+        } else {
+            usage.addResident(sign * eligibleBytes(slot));
+        }
+    }
+
+    /** Throws for a cold slot, so that no stub is ever taken for a string. */
     static Value value(Object slot) {
+        if (isCold(slot)) {
+            throw new IllegalStateException("the value is cold, and nothing has read it");
+        }
         return slot instanceof byte[] packed
                 ? new StringValue(compact(PackedString.value(packed)))
                 : ((KeyEntry) slot).value;
@@ -119,17 +193,27 @@ final class Slot {
 
     /**
      * The approximate heap bytes of a slot, including its positions in the table and the expiry index. Replies
-     * depend on it, so a string counts the same whether or not it is in a slab.
+     * depend on it, so a value counts the same whether it is in a slab, an object or a file.
      */
     static long memoryBytes(Object slot) {
         if (slot instanceof byte[] packed) {
-            return packedMemoryBytes(packed.length, PackedString.expiry(packed));
+            return isCold(slot)
+                    ? coldMemoryBytes(packed)
+                    : packedMemoryBytes(packed.length, PackedString.expiry(packed));
         }
         KeyEntry entry = (KeyEntry) slot;
-        return positionBytes(entry.expiry)
-                + ENTRY_BYTES
-                + HeapBytes.array(entry.key.length)
-                + entry.value.memoryBytes();
+        return entryMemoryBytes(entry.key.length, entry.value.memoryBytes(), entry.expiry);
+    }
+
+    private static long coldMemoryBytes(byte[] slot) {
+        ColdStub stub = stub(slot);
+        return stub.type() == ColdStub.PACKED
+                ? packedMemoryBytes(PackedString.keyEnd(slot) + stub.valueBytes(), expiry(slot))
+                : entryMemoryBytes(key(slot).length(), stub.valueBytes(), expiry(slot));
+    }
+
+    private static long entryMemoryBytes(int keyLength, long valueBytes, long expiry) {
+        return positionBytes(expiry) + ENTRY_BYTES + HeapBytes.array(keyLength) + valueBytes;
     }
 
     /** The {@link #memoryBytes} of a packed string. */

@@ -53,7 +53,7 @@ final class SnapshotPart {
         if (old != null && isUnsavedOriginal(tag, old)) {
             Object frozen = Slot.frozen(old);
             saved.add(tag, frozen);
-            retain(Slot.memoryBytes(frozen));
+            retain(Slot.residentBytes(frozen));
         }
     }
 
@@ -185,7 +185,7 @@ final class SnapshotPart {
         for (Object slot : slots) {
             Bytes key = Slot.key(slot);
             from.remove(from.tagOf(key), key);
-            takenBytes += Slot.memoryBytes(slot);
+            takenBytes += Slot.residentBytes(slot);
         }
     }
 }

@@ -14,6 +14,11 @@ public interface ReaderGate {
     /** Announces the database of the next command or transaction. */
     default void beforeWrite(int database) {}
 
+    /** Runs work that waits for the disk without the lock; called between two commands. */
+    default void runUnlocked(Runnable work) {
+        work.run();
+    }
+
     /** Wakes a sleeping database, if it can, while readers are admitted; called between two commands. */
     default void wake(int database) {}
 

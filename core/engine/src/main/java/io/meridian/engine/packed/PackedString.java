@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
  *
  * <pre>
  * flags:u8 version:u48 [expiry:i64] keyLength:u8|u16|i32 key value
- * flags = 1 for "has an expiry" | width of keyLength (0, 1, 2 for 1, 2, 4 bytes) &lt;&lt; 1
+ * flags = 1 for "has an expiry" | width of keyLength (0, 1, 2 for 1, 2, 4 bytes) &lt;&lt; 1 | 8 for "cold"
  * </pre>
  *
  * Snapshots store these arrays unchanged.
@@ -28,6 +28,7 @@ public final class PackedString {
 
     private static final long NEVER = DueHeap.NEVER;
     private static final int EXPIRY_FLAG = 1;
+    private static final int COLD_FLAG = 8;
     private static final int HEADER_BYTES = 7;
     private static final long VERSION_MASK = (1L << 48) - 1;
 
@@ -54,6 +55,21 @@ public final class PackedString {
         key.copyTo(packed, keyAt);
         value.copyTo(packed, keyAt + key.length());
         return packed;
+    }
+
+    /** Packs the stub of a value that is on disk, in place of a string. */
+    public static byte[] packCold(Bytes key, Bytes stub, long expiry, long version) {
+        byte[] packed = pack(key, stub, expiry, version);
+        packed[0] |= COLD_FLAG;
+        return packed;
+    }
+
+    public static boolean isCold(byte[] packed) {
+        return isCold(packed, 0);
+    }
+
+    static boolean isCold(byte[] array, int start) {
+        return (array[start] & COLD_FLAG) != 0;
     }
 
     public static long expiry(byte[] packed) {
@@ -94,9 +110,11 @@ public final class PackedString {
     }
 
     /** Validates an array that was read from a file. */
-    public static void check(byte[] packed) {
+    public static void check(byte[] packed, boolean isCold) {
         // At least eight bytes, because the version is read as a long.
-        boolean good = packed.length > HEADER_BYTES && (packed[0] & ~EXPIRY_FLAG & 0xFF) <= 2 << 1;
+        boolean good = packed.length > HEADER_BYTES
+                && isCold(packed) == isCold
+                && (packed[0] & ~(EXPIRY_FLAG | COLD_FLAG) & 0xFF) <= 2 << 1;
         int keyAt = good ? keyStart(packed) : 0;
         good = good && keyAt <= packed.length;
         if (!good || keyEnd(packed) < keyAt || keyEnd(packed) > packed.length) {
@@ -105,12 +123,16 @@ public final class PackedString {
     }
 
     private static int keyStart(byte[] array, int start) {
-        return lengthStart(array, start) + (1 << (array[start] >> 1));
+        return lengthStart(array, start) + (1 << width(array, start));
+    }
+
+    private static int width(byte[] array, int start) {
+        return (array[start] >> 1) & 3;
     }
 
     private static int keyLength(byte[] array, int start) {
         int lengthAt = lengthStart(array, start);
-        return switch (array[start] >> 1) {
+        return switch (width(array, start)) {
             case 0 -> array[lengthAt] & 0xFF;
             case 1 -> (short) SHORT.get(array, lengthAt) & 0xFFFF;
             default -> (int) INT.get(array, lengthAt);

@@ -191,6 +191,11 @@ public final class Slabs {
         return PackedString.version(slabAt(address), offsetOf(address) + LENGTH_BYTES);
     }
 
+    /** Whether the record at an address is the stub of a cold value. */
+    public boolean isCold(int address) {
+        return PackedString.isCold(slabAt(address), offsetOf(address) + LENGTH_BYTES);
+    }
+
     /** Loads a short record into the CPU cache. */
     public int touch(int address) {
         byte[] slab = slabAt(address);

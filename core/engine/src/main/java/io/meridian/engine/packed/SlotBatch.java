@@ -53,6 +53,14 @@ public final class SlotBatch {
         return object == null || object instanceof byte[];
     }
 
+    /** Whether the slot at an index is the stub of a cold value. */
+    public boolean isCold(int index) {
+        Object object = objects.get(index);
+        return object == null
+                ? PackedString.isCold(buffer.array(), offsets[index])
+                : object instanceof byte[] packed && PackedString.isCold(packed);
+    }
+
     /** Writes the packed string at an index, preceded by its length. */
     public void writePacked(int index, ByteWriter out) {
         if (objects.get(index) instanceof byte[] packed) {

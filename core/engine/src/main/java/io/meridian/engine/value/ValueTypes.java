@@ -31,11 +31,15 @@ public final class ValueTypes {
      * wrote it.
      */
     public Value read(ByteReader in) {
-        int tag = in.u8();
+        return withTag(in.u8()).reader().apply(in);
+    }
+
+    /** Throws CorruptBytesException for an unknown tag. */
+    public ValueType withTag(int tag) {
         ValueType type = byTag[tag];
         if (type == null) {
             throw new CorruptBytesException("unknown value type tag " + tag);
         }
-        return type.reader().apply(in);
+        return type;
     }
 }

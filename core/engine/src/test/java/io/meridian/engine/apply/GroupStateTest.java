@@ -17,7 +17,7 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.NumberedView;
-import io.meridian.engine.keyspace.ReadContext;
+import io.meridian.engine.query.ReadContext;
 import io.meridian.engine.testing.Batches;
 import io.meridian.engine.value.StringValue;
 import java.io.IOException;

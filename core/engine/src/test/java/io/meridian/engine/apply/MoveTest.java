@@ -133,10 +133,10 @@ class MoveTest {
             Map<String, Bytes> all = new TreeMap<>();
             for (int number = 0; number < GroupKeys.NUMBERS; number++) {
                 KeyspaceView view = state.view(0, number, millis, 0);
-                view.forEach((key, value) -> {
+                view.forEach((key, _) -> {
                     ByteWriter out = new ByteWriter(64);
                     out.i64(view.expiryOf(key).orElseThrow());
-                    ValueTypes.write(out, value);
+                    ValueTypes.write(out, view.peek(key).orElseThrow());
                     all.put(view.number() + " " + HexFormat.of().formatHex(key.toArray()), out.toBytes());
                     return true;
                 });

@@ -18,10 +18,13 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.family.queue.QueueTraffic;
+import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.OutboundKeys;
+import io.meridian.engine.keyspace.Spill;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.Batches;
+import io.meridian.engine.testing.HeapStorage;
 import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.testing.differential.Families;
 import io.meridian.testkit.Suite;
@@ -31,14 +34,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs one log on a replica that never sleeps, and on two whose databases sleep, wake and restart at random, also in
+ * Runs one log on a replica that never sleeps, and on two whose databases sleep, wake, go cold and restart at random, also in
  * the middle of entries. Replies, work units, memory accounts and digests must be equal.
  */
 class SleepConvergenceTest {
@@ -52,6 +58,8 @@ class SleepConvergenceTest {
     private Random random = new Random(0);
     private Draw draw = new Draw(0);
     private final Map<Integer, QueueTraffic> queues = new HashMap<>();
+    private final Map<SleepingReplica, Spill> spills = new HashMap<>();
+    private boolean goesCold;
     private String context = "";
     private long sequence;
     private long millis = 1_700_000_000_000L;
@@ -64,6 +72,19 @@ class SleepConvergenceTest {
     @MethodSource("seeds")
     @Tag("scaled")
     void replicasThatSleepAtRandomBehaveLikeOneThatNeverDoes(long seed) throws IOException {
+        converge(seed);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("scaled")
+    void replicasWhoseValuesGoColdAtRandomBehaveLikeOneWhoseValuesNeverDo(long seed) throws IOException {
+        goesCold = true;
+        converge(seed);
+        sleepers.forEach(replica -> assertThat(replica.storage.reads).isGreaterThan(100));
+    }
+
+    private void converge(long seed) throws IOException {
         random = new Random(seed);
         draw = new Draw(seed);
         awake = newState(seed);
@@ -92,24 +113,50 @@ class SleepConvergenceTest {
             }
         }
         for (SleepingReplica replica : sleepers) {
-            assertThat(replica.wakes).isGreaterThan(100);
+            assertThat(replica.wakes).isGreaterThan(goesCold ? 10 : 100);
             DATABASES.forEach(replica::wake);
-            assertThat(replica.state.residentBytes()).isEqualTo(awake.memoryBytes());
+            GroupState loaded = SnapshotTest.load(SnapshotTest.save(replica.state));
+            for (int database : DATABASES) {
+                assertThat(replica.state.coldValues().eligibleBytes(database))
+                        .isEqualTo(awake.coldValues().eligibleBytes(database))
+                        .isEqualTo(loaded.coldValues().eligibleBytes(database));
+            }
+            assertThat(replica.state.residentBytes()
+                            + replica.state.coldValues().coldBytes())
+                    .isEqualTo(awake.memoryBytes());
             assertThat(replica.state.earliestExpiry()).isEqualTo(awake.earliestExpiry());
             assertThat(replica.state.digest()).isEqualTo(awake.digest());
         }
     }
 
-    private static GroupState newState(long seed) {
-        return GroupState.initialized(AllCommands.TABLE, seed, 1, FeatureLevels.LEVEL_3);
+    private GroupState newState(long seed) {
+        return GroupState.initialized(
+                AllCommands.TABLE, seed, 1, goesCold ? FeatureLevels.LEVEL_4 : FeatureLevels.LEVEL_3);
     }
 
     private int database() {
         return DATABASES.get(random.nextInt(DATABASES.size()));
     }
 
+    /** Finishes a spill that commands may have overtaken, spills and compacts, drops garbage, and begins another spill. */
+    private void spill(SleepingReplica replica) {
+        ColdValues cold = replica.state.coldValues();
+        Optional.ofNullable(spills.remove(replica)).ifPresent(HeapStorage::complete);
+        HeapStorage.force(replica.state, random::nextBoolean);
+        HeapStorage.run(
+                cold.beginCompaction(cold.liveBytes().keySet().stream().limit(2).collect(Collectors.toSet())));
+        Set<Long> live = cold.liveBytes().keySet();
+        replica.storage.records.keySet().removeIf(record -> !live.contains(record.file()));
+        (random.nextBoolean()
+                        ? cold.beginSpill(1 << 20)
+                        : cold.beginForcedSpill(() -> true).next())
+                .ifPresent(begun -> spills.put(replica, begun));
+    }
+
     private void disturb(SleepingReplica replica) {
-        if (random.nextInt(4) == 0) {
+        if (goesCold && random.nextInt(8) > 0) {
+            spill(replica);
+        } else if (random.nextInt(4) == 0) {
             replica.wake(database());
         } else {
             var _ = replica.sleep(database());
@@ -146,6 +193,9 @@ class SleepConvergenceTest {
     private Bytes entry() {
         millis += random.nextInt(20) == 0 ? random.nextInt(100_000) : random.nextInt(300);
         writer.begin(millis, random.nextLong());
+        if (goesCold) {
+            writer.add(new Section.LoadLimit(database(), random.nextInt(2_000)));
+        }
         switch (random.nextInt(12)) {
             case 0 -> writer.add(new Section.Expire(random.nextInt(5)));
             case 1, 2 -> writer.add(new Section.ExpireIn(random.nextInt(5), List.of(database(), database())));

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.lock.ReaderGate;
+import io.meridian.engine.testing.HeapStorage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 /** A state whose sleeping databases have their files in a map. */
 final class SleepingReplica {
     final Map<String, byte[]> files = new HashMap<>();
+    final HeapStorage storage = new HeapStorage();
     GroupState state;
 
     /** How often a database was loaded. */
@@ -35,6 +37,7 @@ final class SleepingReplica {
     }
 
     private void connect() {
+        state.coldValues().storage(storage);
         SleepFile.wakeFrom(state, this::open);
         state.readers(new ReaderGate() {
             @Override
@@ -45,6 +48,12 @@ final class SleepingReplica {
 
             @Override
             public void admitWaiting() {
+                betweenCommands.run();
+            }
+
+            @Override
+            public void runUnlocked(Runnable work) {
+                work.run();
                 betweenCommands.run();
             }
 
@@ -102,7 +111,7 @@ final class SleepingReplica {
 
     /** Continues from a snapshot, with only the files that it names. */
     void restart() throws IOException {
-        state = SnapshotTest.load(SnapshotTest.save(state));
+        state = ColdValuesTest.load(ColdValuesTest.saveLinked(state), storage);
         files.keySet()
                 .retainAll(state.residency().sleepers().stream()
                         .map(SleepingKeys::fileName)

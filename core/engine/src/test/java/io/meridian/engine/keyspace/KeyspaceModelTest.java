@@ -134,11 +134,11 @@ class KeyspaceModelTest {
         assertThat(new ActiveExpiry(keys).nextDueMillis())
                 .isEqualTo(model.values().stream().mapToLong(Held::expiry).min().orElse(KeyspaceView.NEVER));
         TreeMap<String, Held> seen = new TreeMap<>();
-        view.forEach((key, value) -> {
+        view.forEach((key, _) -> {
             seen.put(
                     key.toString(),
                     new Held(
-                            ((StringValue) value).bytes().toString(),
+                            ((StringValue) view.peek(key).orElseThrow()).bytes().toString(),
                             view.expiryOf(key).orElseThrow()));
             return true;
         });

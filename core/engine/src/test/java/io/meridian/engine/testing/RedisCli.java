@@ -30,8 +30,13 @@ public final class RedisCli {
     /** 2033-05-18T03:33:20Z, a number that is easy to recognize. */
     public static final long START_MILLIS = 2_000_000_000_000L;
 
+    /** With {@code -Dvalues.cold=true}, all values go cold before each command, unless that would take too long. */
+    private static final long COLD_BYTES_MAX = Boolean.getBoolean("values.cold") ? 256 << 10 : 0;
+
     private static final int DATABASE = 0;
     private static final long ORIGIN = 1;
+
+    public final HeapStorage storage = new HeapStorage();
 
     private final GroupState state;
     private final EntryWriter entries = new EntryWriter();
@@ -65,6 +70,7 @@ public final class RedisCli {
         this.nowMillis = startMillis;
         this.state = state;
         this.index = state.appliedIndex();
+        state.coldValues().storage(storage);
     }
 
     /** An engine that continues from a state, such as one loaded from a snapshot. */
@@ -89,6 +95,9 @@ public final class RedisCli {
     /** The same, but returns the raw reply. */
     public Reply reply(List<Bytes> words) {
         Args args = Args.of(words);
+        if (state.memoryBytes() < COLD_BYTES_MAX) {
+            HeapStorage.force(state, () -> true);
+        }
         try {
             if (args.count() == 2 && args.isWord(0, "SELECT") && session.isEmpty()) {
                 number = (int) args.longAt(1);

@@ -18,7 +18,9 @@ public enum Limit {
     TIME_PER_MINUTE_MILLIS(1, 120_000),
     SLEEP_AFTER_MILLIS(1_000, 365 * 86_400_000L),
     MESSAGES_PER_DAY(1, 1_000_000_000_000L),
-    TOPIC_DISK_BYTES(1L << 10, 1L << 50);
+    TOPIC_DISK_BYTES(1L << 10, 1L << 50),
+    /** A switch: 1 if its values may go to disk. */
+    COLD_VALUES(0, 1);
 
     private final long min;
     private final long max;
@@ -58,6 +60,9 @@ public enum Limit {
     /** Whether a value allows more than these limits do. */
     public boolean exceeds(long value, LimitsRecord limits) {
         Long allowed = of(limits);
+        if (this == COLD_VALUES) {
+            return allowed != null && value > allowed;
+        }
         return allowed != null && allowed != 0 && (value == 0 || value > allowed);
     }
 
@@ -75,6 +80,7 @@ public enum Limit {
             case SLEEP_AFTER_MILLIS -> ifSet(limits.hasSleepAfterMillis(), limits.getSleepAfterMillis());
             case MESSAGES_PER_DAY -> ifSet(limits.hasMessagesPerDay(), limits.getMessagesPerDay());
             case TOPIC_DISK_BYTES -> ifSet(limits.hasTopicDiskBytes(), limits.getTopicDiskBytes());
+            case COLD_VALUES -> ifSet(limits.hasColdValues(), limits.getColdValues() ? 1 : 0);
         };
     }
 
@@ -96,6 +102,7 @@ public enum Limit {
             case SLEEP_AFTER_MILLIS -> limits.setSleepAfterMillis(value);
             case MESSAGES_PER_DAY -> limits.setMessagesPerDay(value);
             case TOPIC_DISK_BYTES -> limits.setTopicDiskBytes(value);
+            case COLD_VALUES -> limits.setColdValues(value == 1);
         }
     }
 }

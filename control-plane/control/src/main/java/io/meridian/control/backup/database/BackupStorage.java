@@ -193,8 +193,11 @@ final class BackupStorage implements AutoCloseable {
         }
 
         /** Ends the RDB file. */
-        void endFile(long keys, long memoryBytes) {
-            part.setSha256(ByteString.copyFrom(digest.digest())).setKeys(keys).setMemoryBytes(memoryBytes);
+        void endFile(long keys, long memoryBytes, long eligibleBytes) {
+            part.setSha256(ByteString.copyFrom(digest.digest()))
+                    .setKeys(keys)
+                    .setMemoryBytes(memoryBytes)
+                    .setEligibleBytes(eligibleBytes);
         }
 
         /** @param check runs before each piece, and may throw */

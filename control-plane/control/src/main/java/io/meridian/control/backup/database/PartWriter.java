@@ -154,7 +154,8 @@ final class PartWriter {
                 requireWanted();
                 upload.add(chunk);
             });
-            upload.endFile(rdb.keys(), walk.cursor().memoryBytes());
+            upload.endFile(
+                    rdb.keys(), walk.cursor().memoryBytes(), walk.cursor().eligibleBytes());
             return replica.group().equals(layout.main()) ? walk.cursor().segments() : List.of();
         }
     }

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -205,18 +206,21 @@ final class RestoreAttempt {
         return lock.isCancellable(id) && (lock.commands() > 0 || lock.stage() == Stage.PREPARED);
     }
 
+    /** The limits apply in each group. With other prefixes than the backup's, any group may get all keys. */
+    private long inOneGroup(BackupRecord backup, ToLongFunction<BackupPartRecord> size) {
+        LongStream parts = backup.getPartsList().stream().mapToLong(size);
+        return JobContext.layoutOf(backup).filter(layout::hasSamePlacement).isPresent()
+                ? parts.max().orElse(0)
+                : parts.sum();
+    }
+
     /**
      * @param level the groups' feature level
      * @param isInPlace whether the database is emptied first
      */
     private void verify(int level, boolean isInPlace) {
         BackupRecord backup = job.getBackup();
-        LongStream parts = backup.getPartsList().stream().mapToLong(BackupPartRecord::getMemoryBytes);
-        // The limit applies in each group. With other prefixes, any group may get all keys.
-        long bytes =
-                JobContext.layoutOf(backup).filter(layout::hasSamePlacement).isPresent()
-                        ? parts.max().orElse(0)
-                        : parts.sum();
+        long bytes = inOneGroup(backup, BackupPartRecord::getMemoryBytes);
         long limit = context.store().memoryRules().bytesMaxOf(database);
         boolean isOwn = context.databases()
                 .find(database)
@@ -228,11 +232,15 @@ final class RestoreAttempt {
                     "the backup needs " + bytes + " bytes of memory, and the database's limit is " + limit);
         }
         long free = Math.max(0, main.moveSource().freeBytes());
-        long freed = main.sleep().bytesFreedByReplacing(database, bytes);
-        if (bytes - freed > free) {
-            throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes");
+        long pinned =
+                level >= FeatureLevels.LEVEL_4 && context.store().memoryRules().hasColdValues(database)
+                        ? inOneGroup(backup, part -> part.getMemoryBytes() - part.getEligibleBytes())
+                        : bytes;
+        long freed = main.sleep().bytesFreedByReplacing(database, pinned);
+        if (pinned - freed > free) {
+            throw JobException.permanent("the nodes lack the memory for the backup's " + pinned + " bytes");
         }
-        mustSleep = !isInPlace && bytes > free;
+        mustSleep = !isInPlace && pinned > free;
         // The keys are written twice: to the log, and to the snapshot that replaces it.
         long diskBytes = (mustSleep ? freed : 0)
                 + backup.getPartsList().stream()

@@ -31,6 +31,7 @@ import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueType;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,8 +95,7 @@ public final class KeyCommands {
 
     private static Query type(Args args) {
         Bytes key = args.bytesAt(1);
-        return keys -> new Reply.Status(
-                keys.peek(key).map(value -> value.type().name()).orElse("none"));
+        return keys -> new Reply.Status(keys.typeOf(key).map(ValueType::name).orElse("none"));
     }
 
     private static Mutation del(Args args) {

@@ -32,7 +32,7 @@ import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.option.ScanCursor;
 import io.meridian.engine.placement.KeyOwnership;
-import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueType;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -86,7 +86,7 @@ public final class KeyspaceCommands {
         return keys -> {
             keys.chargeWork(keys.size());
             List<Reply> found = new ReplyItems();
-            BiPredicate<Bytes, Value> collect = (key, value) -> {
+            BiPredicate<Bytes, ValueType> collect = (key, value) -> {
                 keys.chargeWork(matchesAll ? 0 : glob.workUnits(key));
                 if (matchesAll || glob.matches(key)) {
                     found.add(new Reply.Bulk(keys.keep(key)));
@@ -99,7 +99,7 @@ public final class KeyspaceCommands {
         };
     }
 
-    private static void visitAll(KeyspaceView keys, BiPredicate<Bytes, Value> visitor) {
+    private static void visitAll(KeyspaceView keys, BiPredicate<Bytes, ValueType> visitor) {
         LockPause pause = keys.pause();
         if (pause == null) {
             keys.forEach(visitor);
@@ -136,12 +136,12 @@ public final class KeyspaceCommands {
                 List<Reply> found = new ReplyItems();
                 long[] bytes = {0};
                 keys.chargeWork(Math.min(batchSize, keys.size()));
-                long next = keys.scan(cursor, (int) batchSize, (key, value) -> {
-                    if (options.matches(keys, key) && hasType(keys, value, options.type())) {
+                long next = keys.scan(cursor, (int) batchSize, (key, type) -> {
+                    if (options.matches(keys, key) && hasType(keys, type, options.type())) {
                         found.add(new Reply.Bulk(keys.keep(key)));
                         bytes[0] += key.length();
                         if (options.withTypes()) {
-                            found.add(Reply.Bulk.of(scannedType(keys, value)));
+                            found.add(Reply.Bulk.of(scannedType(keys, type)));
                         }
                     }
                     return true;
@@ -155,17 +155,15 @@ public final class KeyspaceCommands {
     }
 
     /** The type name that WITHTYPE reports. Both the option and the name "json" come from Upstash. */
-    private static String scannedType(KeyspaceView keys, Value value) {
-        return value instanceof JsonValue && keys.featureLevel() >= FeatureLevels.LEVEL_2
-                ? "json"
-                : value.type().name();
+    private static String scannedType(KeyspaceView keys, ValueType type) {
+        return type.equals(JsonValue.TYPE) && keys.featureLevel() >= FeatureLevels.LEVEL_2 ? "json" : type.name();
     }
 
     /** Whether a value matches SCAN's TYPE option, by its Redis name or its Upstash name. */
-    private static boolean hasType(KeyspaceView keys, Value value, Optional<Bytes> type) {
+    private static boolean hasType(KeyspaceView keys, ValueType actual, Optional<Bytes> type) {
         return type.isEmpty()
-                || type.get().isWord(value.type().name().toUpperCase(Locale.ROOT))
-                || type.get().isWord(scannedType(keys, value).toUpperCase(Locale.ROOT));
+                || type.get().isWord(actual.name().toUpperCase(Locale.ROOT))
+                || type.get().isWord(scannedType(keys, actual).toUpperCase(Locale.ROOT));
     }
 
     private static Mutation flushdb(Args args) {

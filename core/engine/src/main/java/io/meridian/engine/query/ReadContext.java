@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.keyspace;
+package io.meridian.engine.query;
 
 /**
  * Lazily supplies a read's clock and random seed, since most reads need neither.

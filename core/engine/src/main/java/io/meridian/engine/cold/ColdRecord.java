@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.cold;
+
+/**
+ * Where a cold value is. The bytes there are the output of {@code ValueTypes.write}, and never change.
+ *
+ * @param file an id that no other file has, on any replica
+ * @param checksum the CRC-32C of the bytes
+ */
+public record ColdRecord(long file, int offset, int length, int checksum) {}

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.keyspace;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.cold.ColdStorage;
+import io.meridian.engine.cold.ColdStub;
+import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.LoadBudget;
+import io.meridian.engine.part.PartContext;
+import io.meridian.engine.value.Value;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which of a group's values are on this replica's disk (ADR 0100). None of it is replicated.
+ *
+ * <p>Entries warm the values that they use. Queries change nothing, and share values through the storage's cache.
+ * Methods need the group's shared lock unless they say otherwise.
+ */
+public final class ColdValues {
+    private final Databases databases;
+    private final Set<Object> spilling;
+    private final PartContext context;
+    private final LoadBudget budget = new LoadBudget();
+    private ColdStorage storage = ColdStorage.NONE;
+    private long coldBytes;
+    private long spillableBytes;
+    private long warmedBytes;
+    private @Nullable ColdValueException failure;
+
+    /** A key table, which may have been flushed or put to sleep since it was found. */
+    record Table(DatabaseKeys owner, NumberedKeys keys) {}
+
+    ColdValues(Databases databases, Set<Object> spilling, PartContext context) {
+        this.databases = databases;
+        this.spilling = spilling;
+        this.context = context;
+    }
+
+    /** Sets the storage, before the state has any keys. */
+    public void storage(ColdStorage replacement) {
+        storage = replacement;
+    }
+
+    public ColdStorage storage() {
+        return storage;
+    }
+
+    public LoadBudget budget() {
+        return budget;
+    }
+
+    /** Whether a database's setting and the group's feature level let its values go cold. */
+    public boolean isEnabled(int database) {
+        return context.featureLevel() >= FeatureLevels.LEVEL_4 && storage.isEnabled(database);
+    }
+
+    /** The part of the memory account that is in cold values. */
+    public long coldBytes() {
+        return coldBytes;
+    }
+
+    public long coldBytes(int database) {
+        return figure(database, keys -> keys.coldBytes);
+    }
+
+    /** The resident bytes that would be freed if all values went cold that may. */
+    public long spillableBytes() {
+        return spillableBytes;
+    }
+
+    /** The part of a database's size that needs no memory: it is cold, or goes cold when the memory is needed. */
+    public long offloadableBytes(int database) {
+        return figure(
+                database,
+                keys -> keys.coldBytes + (keys.spillableBytes > 0 && storage.canSpill() ? keys.spillableBytes : 0));
+    }
+
+    /** The part of a database's size that could be cold, whatever its setting; 0 while it is asleep. */
+    public long eligibleBytes(int database) {
+        return figure(database, keys -> keys.eligibleBytes);
+    }
+
+    private long figure(int database, ToLongFunction<DatabaseKeys> figure) {
+        DatabaseKeys keys = databases.find(database);
+        return keys == null ? 0 : figure.applyAsLong(keys);
+    }
+
+    /** The total size of the values that entries have warmed. */
+    public long warmedBytes() {
+        return warmedBytes;
+    }
+
+    void countCold(long more) {
+        coldBytes += more;
+    }
+
+    void recount(DatabaseKeys database, boolean maySleep) {
+        long now = database.mayGoCold() && !maySleep ? database.eligibleBytes - database.coldBytes : 0;
+        spillableBytes += now - database.spillableBytes;
+        database.spillableBytes = now;
+    }
+
+    /** A wake needs memory for all values, so a large database stays awake, and its values go cold instead. */
+    public boolean isTooLargeToSleep(int database) {
+        DatabaseKeys keys = databases.find(database);
+        return keys != null && isTooLargeToSleep(keys);
+    }
+
+    boolean isTooLargeToSleep(DatabaseKeys database) {
+        return database.mayGoCold() && !storage.maySleepWith(database.eligibleBytes);
+    }
+
+    /** The length of the records that the state refers to, by file. It visits every resident database. */
+    public Map<Long, Long> liveBytes() {
+        Map<Long, Long> all = new TreeMap<>();
+        tables(_ -> true)
+                .forEach(table ->
+                        table.keys.cold.liveBytes().forEach((file, bytes) -> all.merge(file, bytes, Long::sum)));
+        return all;
+    }
+
+    /** Whether a move may still read records that the state no longer refers to. */
+    public boolean isBeingCopied() {
+        return databases.resident.stream().anyMatch(database -> databases.isBeingCopied(database.id));
+    }
+
+    private List<Table> tables(Predicate<DatabaseKeys> which) {
+        List<DatabaseKeys> owners = new ArrayList<>(databases.resident);
+        databases.staged.forEach((owner, _) -> owners.add(owner));
+        owners.removeIf(which.negate());
+        List<Table> tables = new ArrayList<>();
+        for (DatabaseKeys owner : owners) {
+            for (int number = 0; number < NumberedKeys.NUMBERS; number++) {
+                NumberedKeys keys = owner.numbered[number];
+                if (keys != null) {
+                    tables.add(new Table(owner, keys));
+                }
+            }
+        }
+        return tables;
+    }
+
+    /** Whether a table is still part of the state, and no command holds any of its values. */
+    boolean maySwapIn(Table table) {
+        return Arrays.asList(table.owner.numbered).contains(table.keys)
+                && !databases.residency.isInUseByEntry(table.owner);
+    }
+
+    /** A key's stub; null unless its value is cold. It wakes no database. */
+    public @Nullable ColdStub stubOf(int database, int number, Bytes key) {
+        DatabaseKeys owner = databases.find(database);
+        NumberedKeys keys = owner == null || number >= NumberedKeys.NUMBERS ? null : owner.numbered[number];
+        Object slot = keys == null ? null : keys.find(key);
+        return slot != null && Slot.isCold(slot) ? Slot.stub(slot) : null;
+    }
+
+    /** Brings a cold value back into its table, and returns the new slot. Needs the exclusive lock. */
+    Object warm(NumberedKeys keys, Object slot) {
+        ColdStub stub = Slot.stub(slot);
+        Object warmed = Slot.warmed(slot, readForEntry(() -> storage.take(stub.record())));
+        keys.swap(slot, warmed);
+        warmedBytes += stub.valueBytes();
+        return warmed;
+    }
+
+    /** Runs a read on which an entry's result depends, and remembers a failure for {@link #requireNoFailure}. */
+    Value readForEntry(Supplier<Value> read) {
+        try {
+            return read.get();
+        } catch (ColdValueException failed) {
+            failure = failed;
+            throw failed;
+        }
+    }
+
+    /** Throws if an entry could not read a value, even if a command has turned that into a reply. */
+    public void requireNoFailure() {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /**
+     * Chooses values that have not been used lately, from the table that has the most in memory. Empty if no value may go
+     * cold. A state has one spill at a time.
+     */
+    public Optional<Spill> beginSpill(long bytes) {
+        return tables(owner -> owner.spillableBytes > 0).stream()
+                .filter(this::maySwapIn)
+                .max(Comparator.comparingLong(table -> table.keys.cold.eligibleBytes() - table.keys.cold.coldBytes()))
+                .map(table -> new Spill(this, table, spilling, Spill.leastRecentlyUsed(table.keys, bytes)));
+    }
+
+    /** Starts a pass that copies the live records out of these files. */
+    public Sweep beginCompaction(Set<Long> files) {
+        List<Table> tables = tables(_ -> true);
+        tables.removeIf(
+                table -> Collections.disjoint(table.keys.cold.liveBytes().keySet(), files));
+        return new Sweep(
+                tables,
+                slot -> Slot.isCold(slot)
+                        && files.contains(Slot.stub(slot).record().file()));
+    }
+
+    /** Starts a pass that makes values cold whatever their size and their database's setting; for fault injection. */
+    public Sweep beginForcedSpill(BooleanSupplier isChosen) {
+        return new Sweep(
+                tables(_ -> true),
+                slot -> !Slot.isCold(slot)
+                        && Slot.nextFieldExpiry(slot) == KeyspaceView.NEVER
+                        && isChosen.getAsBoolean());
+    }
+
+    /** One pass over some tables, in short steps. It skips a table that an entry is using. */
+    public final class Sweep {
+        /** What a key that is not chosen counts towards the size of a step. */
+        private static final int SKIPPED_KEY_BYTES = 128;
+
+        private final Queue<Table> tables;
+        private final Predicate<Object> isChosen;
+        private long tag;
+
+        private Sweep(List<Table> tables, Predicate<Object> isChosen) {
+            this.tables = new ArrayDeque<>(tables);
+            this.isChosen = isChosen;
+        }
+
+        /** Begins the next spill; empty at the end. */
+        public Optional<Spill> next() {
+            while (!tables.isEmpty() && (tag == KeyTable.TAG_END || !maySwapIn(tables.element()))) {
+                tables.remove();
+                tag = 0;
+            }
+            if (tables.isEmpty()) {
+                return Optional.empty();
+            }
+            List<Object> slots = new ArrayList<>();
+            tag = tables.element().keys.visitFrom(tag, Spill.BYTES_MAX, slot -> {
+                if (!isChosen.test(slot)) {
+                    return SKIPPED_KEY_BYTES;
+                }
+                slots.add(slot);
+                return Slot.memoryBytes(slot);
+            });
+            return Optional.of(new Spill(ColdValues.this, tables.element(), spilling, slots));
+        }
+    }
+}

@@ -1,0 +1,348 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.spill;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.cold.ColdRecord;
+import io.meridian.engine.cold.ColdStorage;
+import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.keyspace.Spill;
+import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueTypes;
+import io.meridian.store.cold.ColdFolder;
+import io.meridian.store.cold.Spiller;
+import io.meridian.store.common.Callbacks;
+import io.meridian.store.files.FileErrors;
+import io.meridian.store.state.AppliedState;
+import io.meridian.store.state.StateMemory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The storage of one running replica's cold values, and its background work. Thread-safe. */
+public final class ReplicaColdValues implements ColdStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaColdValues.class);
+
+    /** One query leaves the other readers to other clients. */
+    private static final int READERS_PER_QUERY = 4;
+
+    private static final long MAINTENANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RECOVERY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    /** Files are scrubbed at 4 MB a second, and each at most once a minute. */
+    private static final long SCRUB_NANOS_PER_BYTE = 250;
+
+    private static final long SCRUB_ROUND_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final String group;
+    private final AppliedState state;
+    private final SpillScheduler node;
+    private final ColdFolder folder;
+    private final Spiller spiller;
+    private final Runnable makeRoom;
+    private final LongConsumer onDeleted;
+    // Held while a snapshot is loaded, whose files the state does not refer to yet, and while files are deleted.
+    private final ReentrantLock loading = new ReentrantLock();
+    private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private volatile boolean isClosed;
+    private volatile long unreadableCount;
+    private volatile long nextMaintenanceNanos;
+    private volatile long nextRecoveryNanos;
+    private volatile long recoveryPauseNanos = RECOVERY_NANOS;
+    // Used by the maintenance only.
+    private final Queue<Long> unscrubbed = new ArrayDeque<>();
+    private long nextScrubNanos;
+
+    /** Keeps all files until the same thread closes it. */
+    public interface Hold extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /**
+     * @param makeRoom blocks the applier while the node is over its memory limit
+     * @param onDeleted receives the bytes that the next snapshot would free
+     */
+    public ReplicaColdValues(
+            String group,
+            Path directory,
+            AppliedState state,
+            SpillScheduler node,
+            Runnable makeRoom,
+            LongConsumer onDeleted) {
+        this.group = group;
+        this.state = state;
+        this.node = node;
+        this.folder = new ColdFolder(directory, node.random::nextLong);
+        this.spiller = new Spiller(state, folder);
+        this.makeRoom = makeRoom;
+        this.onDeleted = onDeleted;
+        this.nextMaintenanceNanos = node.clock.nanos();
+        this.nextRecoveryNanos = nextMaintenanceNanos;
+        this.nextScrubNanos = nextMaintenanceNanos;
+    }
+
+    /** Deletes the files of an earlier run, and starts to serve the state. */
+    public void open() {
+        try {
+            folder.clear();
+        } catch (IOException | UncheckedIOException failed) {
+            LOG.warn("group {}: old cold files cannot be deleted: {}", group, failed.toString());
+        }
+        var _ = state.change(held -> {
+            held.coldValues().storage(this);
+            return held;
+        });
+        node.replicas.add(this);
+    }
+
+    /** Returns once no file is being written or deleted, because another replica may open the folder next. */
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        node.replicas.remove(this);
+    }
+
+    boolean isStopped() {
+        return isClosed || state.failure() != null;
+    }
+
+    public ColdFolder folder() {
+        return folder;
+    }
+
+    public Hold hold() {
+        loading.lock();
+        return loading::unlock;
+    }
+
+    StateMemory memory() {
+        return state.memory();
+    }
+
+    long unreadableCount() {
+        return unreadableCount;
+    }
+
+    boolean spill(long bytes) throws IOException {
+        return spiller.spill(bytes);
+    }
+
+    /** Makes values of any size and database cold, from feature level 4; for fault injection. Blocks. */
+    public void force(BooleanSupplier isChosen) {
+        try {
+            if (!isStopped() && state.groupLevel() >= FeatureLevels.LEVEL_4) {
+                spiller.force(isChosen);
+            }
+        } catch (IOException failed) {
+            LOG.debug("group {}: no value was forced cold: {}", group, failed.toString());
+        }
+    }
+
+    @Override
+    public ValueTypes types() {
+        return node.types;
+    }
+
+    @Override
+    public Bytes read(ColdRecord record) {
+        node.reads.increment();
+        return folder.read(record);
+    }
+
+    @Override
+    public synchronized List<ColdRecord> append(List<Bytes> values) throws IOException {
+        if (isClosed) {
+            throw new IOException("the replica is closed");
+        }
+        long bytes = values.stream().mapToLong(Bytes::length).sum();
+        try {
+            if (!node.disk.hasSpaceAsLastResort(bytes)) {
+                throw new IOException("too little space is left on the disk");
+            }
+            List<ColdRecord> records = folder.append(values);
+            node.writtenBytes.add(bytes);
+            return records;
+        } catch (IOException failed) {
+            node.recordFailure(failed);
+            throw failed;
+        }
+    }
+
+    @Override
+    public boolean isEnabled(int database) {
+        return node.isEnabled(database);
+    }
+
+    @Override
+    public boolean canSpill() {
+        return node.canSpill();
+    }
+
+    @Override
+    public boolean maySleepWith(long eligibleBytes) {
+        return eligibleBytes == 0 || node.maySleepWith(eligibleBytes);
+    }
+
+    @Override
+    public @Nullable Value cached(ColdRecord record) {
+        return node.cache.get(record);
+    }
+
+    @Override
+    public Value shared(ColdRecord record) {
+        Value value = cached(record);
+        if (value == null) {
+            value = decode(record);
+            node.cache.put(record, value);
+        }
+        return value;
+    }
+
+    @Override
+    public Value take(ColdRecord record) {
+        Value value = node.cache.take(record);
+        return value == null ? decode(record) : value;
+    }
+
+    @Override
+    public void loadSoon(List<ColdRecord> records, Runnable then) {
+        Queue<ColdRecord> left = new ConcurrentLinkedQueue<>(records);
+        var _ = startReaders(left, node.queryReaders, Math.min(READERS_PER_QUERY, records.size()))
+                .whenComplete((_, _) -> then.run());
+    }
+
+    @Override
+    public void prepareWrites(List<ColdRecord> records) {
+        makeRoom.run();
+        Queue<ColdRecord> left = new ConcurrentLinkedQueue<>(records);
+        CompletableFuture<Void> others =
+                startReaders(left, node.entryReaders, Math.min(SpillScheduler.READERS, records.size() - 1));
+        cacheAll(left);
+        others.join();
+    }
+
+    private CompletableFuture<Void> startReaders(Queue<ColdRecord> left, Executor threads, int count) {
+        List<CompletableFuture<?>> readers = new ArrayList<>();
+        try {
+            while (readers.size() < count && !left.isEmpty()) {
+                readers.add(CompletableFuture.runAsync(() -> cacheAll(left), threads));
+            }
+        } catch (RejectedExecutionException _) {
+            LOG.debug("group {}: too many reads of cold values are waiting", group);
+        }
+        return CompletableFuture.allOf(readers.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void cacheAll(Queue<ColdRecord> left) {
+        for (ColdRecord record = left.poll(); record != null; record = left.poll()) {
+            try {
+                var _ = shared(record);
+            } catch (ColdValueException failed) {
+                // The command reads the value again under the lock, where a failure counts.
+                LOG.debug("group {}: {}", group, failed.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public boolean makeRoomFor(long loadingBytes) {
+        var _ = node.makeRoom(loadingBytes, false);
+        return node.memory.freeBytes() >= loadingBytes || (!canSpill() && fitsHeap(loadingBytes));
+    }
+
+    @Override
+    public boolean fitsHeap(long loadingBytes) {
+        return node.memory.fitsHeap(loadingBytes);
+    }
+
+    /** Starts the background work if it is due. Call it on every tick. */
+    public void tick() {
+        if (!folder.isEmpty()
+                && !isStopped()
+                && node.clock.nanos() - nextMaintenanceNanos >= 0
+                && isMaintaining.compareAndSet(false, true)) {
+            node.compactor.execute(() -> {
+                long startedNanos = node.clock.nanos();
+                Callbacks.run(this::maintain);
+                // A compaction visits every key, so it rests for as long as it has run.
+                nextMaintenanceNanos =
+                        node.clock.nanos() + Math.max(MAINTENANCE_NANOS, node.clock.nanos() - startedNanos);
+                isMaintaining.set(false);
+            });
+        }
+    }
+
+    private void maintain() {
+        try {
+            deleteUnused();
+            scrub();
+            long unreadable = spiller.compact(() -> !isStopped() && node.disk.hadSpaceFor(Spill.BYTES_MAX));
+            if (unreadable > 0 && unreadableCount == 0) {
+                LOG.error(
+                        "group {}: {} cold values cannot be read, so this replica needs a peer's snapshot",
+                        group,
+                        unreadable);
+            }
+            unreadableCount = unreadable;
+            if (unreadable == 0) {
+                recoveryPauseNanos = RECOVERY_NANOS;
+            }
+            deleteUnused();
+        } catch (IOException failed) {
+            LOG.warn("group {}: its cold files cannot be compacted: {}", group, FileErrors.text(failed));
+        }
+    }
+
+    private void deleteUnused() throws IOException {
+        if (!isStopped() && loading.tryLock()) {
+            try {
+                onDeleted.accept(spiller.deleteUnused());
+            } finally {
+                loading.unlock();
+            }
+        }
+    }
+
+    private void scrub() {
+        if (node.clock.nanos() - nextScrubNanos < 0) {
+            return;
+        }
+        Long next = unscrubbed.poll();
+        if (next == null) {
+            unscrubbed.addAll(folder.ids());
+        }
+        nextScrubNanos =
+                node.clock.nanos() + (next == null ? SCRUB_ROUND_NANOS : SCRUB_NANOS_PER_BYTE * folder.scrub(next));
+    }
+
+    /** Whether values are unreadable, and the applier should now ask the peers for a snapshot. */
+    public boolean isRecoveryDue() {
+        return unreadableCount > 0 && node.clock.nanos() - nextRecoveryNanos >= 0;
+    }
+
+    /** Records an attempt. Each stalls the applier, so the pauses between them grow. */
+    public void recoveryEnded() {
+        long pauseNanos = recoveryPauseNanos;
+        nextRecoveryNanos = node.clock.nanos() + pauseNanos;
+        recoveryPauseNanos = Math.min(RECOVERY_NANOS_MAX, 2 * pauseNanos);
+    }
+}

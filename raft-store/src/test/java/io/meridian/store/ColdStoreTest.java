@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
+import io.meridian.store.cold.ColdFile;
+import io.meridian.store.files.StoreException;
+import io.meridian.store.memory.MemoryRules;
+import io.meridian.store.spill.SpillScheduler;
+import io.meridian.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A database of 10 MB on nodes with 2 MiB of memory. */
+final class ColdStoreTest {
+    private static final long LIMIT = 2 << 20;
+    private static final int KEYS = 2_500;
+    private static final String VALUE = "v".repeat(4_000);
+
+    @TempDir
+    Path directory;
+
+    private final TestClient client = new TestClient();
+
+    private StoreCluster filled(List<String> voters, List<String> learners) throws IOException, StoreException {
+        StoreCluster cluster = new StoreCluster(directory, voters, learners);
+        cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000).withMemoryBytesMax(LIMIT));
+        cluster.setUp(store -> store.databaseRules(
+                0, new MemoryRules.DatabaseRules(Optional.empty(), Optional.empty(), Optional.of(true))));
+        cluster.startAll();
+        forKeys(cluster, KEYS, i -> "SET k" + i + " " + VALUE + i);
+        cluster.awaitEqualDigests();
+        return cluster;
+    }
+
+    private void forKeys(StoreCluster cluster, int keys, IntFunction<String> line) {
+        for (int from = 0; from < keys; from += 50) {
+            assertThat(client.run(
+                                    cluster,
+                                    IntStream.range(from, from + 50)
+                                            .mapToObj(line)
+                                            .toArray(String[]::new))
+                            .replies())
+                    .noneMatch(Reply.Failure.class::isInstance);
+        }
+    }
+
+    private static void assertValues(Replica replica, String suffix) {
+        Await.until("the replica serves", replica::isServing);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(TestClient.read(replica, "GET k" + i)).isEqualTo(SleepingCluster.bulk(VALUE + i + suffix));
+        }
+        Await.until("it is within its limit", () -> replica.memoryBytes() <= LIMIT);
+    }
+
+    private static SpillScheduler coldOf(StoreCluster cluster, String node) {
+        return cluster.running(node).store().sleep().cold();
+    }
+
+    private static void damage(StoreCluster cluster, String node) throws IOException {
+        Path folder = cluster.groupDirectoryOf(node).resolve("cold");
+        for (long id : ColdFile.idsIn(folder)) {
+            SleepingCluster.damage(folder.resolve(ColdFile.nameOf(id)));
+        }
+    }
+
+    private static List<Integer> unreadableKeys(Replica replica) {
+        return IntStream.range(0, KEYS)
+                .filter(i -> replica.read(0, 0, TestClient.query("GET k" + i).answering())
+                        .equals(Errors.VALUE_UNREADABLE))
+                .boxed()
+                .toList();
+    }
+
+    @Test
+    void itSurvivesRestartsAndItsGarbageIsDeleted() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.crash("a");
+            assertValues(cluster.start("a").replica(), "");
+            cluster.compactLog();
+            cluster.crash("a");
+            assertValues(cluster.start("a").replica(), "");
+            assertThat(coldOf(cluster, "a").writtenBytes())
+                    .as("the snapshot links the files")
+                    .isLessThan(LIMIT);
+
+            for (int round = 0; round < 3; round++) {
+                forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
+            }
+            Await.until("the files are compacted", () -> coldOf(cluster, "a").fileBytes() < 24_000_000);
+            assertValues(cluster.replica("a"), "xxx");
+            client.run(cluster, "FLUSHALL");
+            Await.until("the files are deleted", () -> coldOf(cluster, "a").fileBytes() == 0);
+        }
+    }
+
+    @Test
+    void aLaggingReplicaReceivesTheFilesWithTheSnapshot() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of("far"))) {
+            cluster.stop("far");
+            forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
+            cluster.compactLog();
+            cluster.start("far");
+            cluster.awaitEqualDigests();
+
+            assertThat(cluster.replica("far").counters().snapshotsLoaded()).isPositive();
+            cluster.crash("far");
+            assertValues(cluster.start("far").replica(), "x");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaWithADamagedValueContinuesFromAPeersSnapshot(boolean isFoundByWrite) throws Exception {
+        try (StoreCluster cluster = filled(List.of("a", "b", "c"), List.of())) {
+            cluster.compactLog();
+            String node = cluster.leaderName();
+            Replica damaged = cluster.replica(node);
+            damage(cluster, node);
+
+            if (isFoundByWrite) {
+                forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
+            } else {
+                assertThat(unreadableKeys(damaged)).isNotEmpty();
+            }
+
+            Await.until("it loads a snapshot", () -> damaged.counters().snapshotsLoaded() > 0 && damaged.isServing());
+            cluster.awaitEqualDigests();
+            assertValues(damaged, isFoundByWrite ? "x" : "");
+        }
+    }
+
+    @Test
+    void aSoleReplicaServesItsOtherKeysAndRecoversOnceTheDamagedOnesAreReplaced() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.compactLog();
+            damage(cluster, "a");
+            List<Integer> lost = unreadableKeys(cluster.replica("a"));
+            assertThat(lost).hasSizeBetween(1, 5);
+            Await.until("the damage is reported", () -> coldOf(cluster, "a").unreadableCount() == lost.size());
+
+            lost.forEach(i -> client.run(cluster, "SET k" + i + " " + VALUE + i));
+
+            Await.until("no damage is left", () -> coldOf(cluster, "a").unreadableCount() == 0);
+            assertValues(cluster.replica("a"), "");
+        }
+    }
+
+    @Test
+    void aFolderThatCannotBeWrittenRefusesWritesAndLosesNothing() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            Path folder = cluster.groupDirectoryOf("a").resolve("cold");
+            Files.move(folder, directory.resolve("aside"));
+            Files.createFile(folder);
+            AtomicInteger added = new AtomicInteger();
+
+            Await.until(
+                    "a write is refused",
+                    () -> client.run(cluster, "SET more" + added.incrementAndGet() + " " + VALUE.repeat(10))
+                                    .replies()
+                                    .getFirst()
+                            instanceof Reply.Failure);
+
+            assertThat(coldOf(cluster, "a").obstacle().orElseThrow()).contains("no file can be written");
+            Files.delete(folder);
+            Files.move(directory.resolve("aside"), folder);
+            assertValues(cluster.replica("a"), "");
+            assertThat(TestClient.read(cluster.replica("a"), "DBSIZE"))
+                    .isEqualTo(Reply.Int.of(KEYS + added.get() - 1L));
+        }
+    }
+}
