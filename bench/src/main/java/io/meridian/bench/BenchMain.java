@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench;
 
+import io.meridian.bench.cold.ColdCommand;
 import io.meridian.bench.compare.CompareCommand;
 import io.meridian.bench.edge.EdgeCommand;
 import io.meridian.bench.geo.GeoCommand;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Spec;
             ScaleCommand.class,
             HugeCommand.class,
             RestartCommand.class,
+            ColdCommand.class,
             WaitingCommand.class,
             TenantsCommand.class,
             QueueCommand.class,

@@ -5,6 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.store.backup.Backup;
+import io.meridian.store.backup.BackupPolicy;
+import io.meridian.store.backup.FolderTarget;
+import io.meridian.store.backup.GroupBackups;
+import io.meridian.store.backup.GroupFiles;
+import io.meridian.store.backup.ProgressListener;
+import io.meridian.store.backup.RecoveredSleepers;
+import io.meridian.store.backup.Recovery;
+import io.meridian.store.backup.RestorePoint;
 import io.meridian.store.cold.ColdFile;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.memory.MemoryRules;
@@ -13,7 +23,9 @@ import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -107,6 +119,32 @@ final class ColdStoreTest {
     }
 
     @Test
+    void aBackupHasAllValuesAndIsRecoveredWithinAMemoryLimit() throws Exception {
+        GroupFiles files = new GroupFiles(
+                new FolderTarget(Files.createDirectories(directory.resolve("target"))), "shop", StoreCluster.GROUP);
+        BackupPolicy policy = new BackupPolicy(Duration.ofDays(1), Duration.ofSeconds(10), Duration.ofDays(2));
+        Backup backup;
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            backup = new GroupBackups(files, policy, Map.of(), List::of)
+                    .backUp(cluster.leader().source(), ProgressListener.NONE);
+        }
+
+        Path scratch = directory.resolve("scratch");
+        try (Recovery.Recovered recovered = Recovery.recover(
+                files,
+                RestorePoint.ofBackup(backup.id()),
+                AllCommands.TABLE,
+                ProgressListener.NONE,
+                _ -> false,
+                new RecoveredSleepers.Scratch(scratch, LIMIT, true))) {
+            assertThat(recovered.state().size()).isEqualTo(KEYS);
+            assertThat(recovered.state().residentBytes()).isLessThan(LIMIT + LIMIT / 4);
+            assertThat(recovered.state().digest().toString()).isEqualTo(backup.digest());
+        }
+        assertThat(scratch).isEmptyDirectory();
+    }
+
+    @Test
     void aLaggingReplicaReceivesTheFilesWithTheSnapshot() throws Exception {
         try (StoreCluster cluster = filled(List.of("a"), List.of("far"))) {
             cluster.stop("far");
@@ -169,9 +207,9 @@ final class ColdStoreTest {
             Await.until(
                     "a write is refused",
                     () -> client.run(cluster, "SET more" + added.incrementAndGet() + " " + VALUE.repeat(10))
-                                    .replies()
-                                    .getFirst()
-                            instanceof Reply.Failure);
+                            .replies()
+                            .getFirst()
+                            .equals(Errors.NO_DISK_FOR_VALUES));
 
             assertThat(coldOf(cluster, "a").obstacle().orElseThrow()).contains("no file can be written");
             Files.delete(folder);

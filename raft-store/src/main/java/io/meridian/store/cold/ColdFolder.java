@@ -93,10 +93,6 @@ public final class ColdFolder {
         return files.values().stream().mapToLong(file -> file.bytes).sum();
     }
 
-    public boolean hasSuspects() {
-        return files.values().stream().anyMatch(file -> file.isSuspect);
-    }
-
     /** See {@code ColdSource.read}. */
     public Bytes read(ColdRecord record) {
         try {

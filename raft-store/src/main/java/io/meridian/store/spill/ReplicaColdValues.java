@@ -115,8 +115,10 @@ public final class ReplicaColdValues implements ColdStorage {
 
     /** Returns once no file is being written or deleted, because another replica may open the folder next. */
     public void close() {
-        synchronized (this) {
-            isClosed = true;
+        try (var _ = hold()) {
+            synchronized (this) {
+                isClosed = true;
+            }
         }
         node.replicas.remove(this);
     }
@@ -313,9 +315,9 @@ public final class ReplicaColdValues implements ColdStorage {
     }
 
     private void deleteUnused() throws IOException {
-        if (!isStopped() && loading.tryLock()) {
+        if (loading.tryLock()) {
             try {
-                onDeleted.accept(spiller.deleteUnused());
+                onDeleted.accept(isStopped() ? 0 : spiller.deleteUnused());
             } finally {
                 loading.unlock();
             }

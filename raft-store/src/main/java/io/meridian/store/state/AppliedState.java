@@ -16,8 +16,10 @@ import io.meridian.engine.apply.ItemTimer;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.RemovalCounts;
+import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.Residency;
@@ -438,6 +440,7 @@ public final class AppliedState implements LockedState {
                 } else {
                     ItemTimer timer = new ItemTimer(entryLock::busyNanos, waiting.batch);
                     waiting.replies = sections.applyNext(waiting.batch, timer);
+                    explainRefusals(waiting.batch, waiting.replies);
                     waiting.times = timer.times();
                     waiting.debts = timer.charge();
                     waiting.incarnation = state.incarnation();
@@ -459,6 +462,19 @@ public final class AppliedState implements LockedState {
         } finally {
             isPartlyApplied = !isComplete;
             entryLock.unlock();
+        }
+    }
+
+    /** Names the disk in the OOM errors of databases whose values would otherwise go cold. Needs the lock. */
+    private void explainRefusals(CommandBatch batch, Reply[] replies) {
+        ColdValues cold = state.coldValues();
+        if (cold.spillableBytes() > 0 && !cold.storage().canSpill()) {
+            for (int i = 0; i < replies.length; i++) {
+                if (replies[i].equals(Errors.OUT_OF_MEMORY)
+                        && cold.isEnabled(batch.items().get(i).database())) {
+                    replies[i] = Errors.NO_DISK_FOR_VALUES;
+                }
+            }
         }
     }
 

@@ -46,6 +46,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         lines.add("used_memory_database:" + own.memoryBytes());
         lines.add("cold_values_bytes:" + store.sleep().cold().coldBytes());
         lines.add("cold_values_cache_bytes:" + store.sleep().cold().cacheBytes());
+        lines.add("cold_values_written_bytes:" + store.sleep().cold().writtenBytes());
         MemoryUsage heap = heap();
         lines.add("allocator_allocated:" + heap.getUsed());
         lines.add("allocator_active:" + heap.getCommitted());

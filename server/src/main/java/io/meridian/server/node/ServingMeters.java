@@ -190,18 +190,13 @@ final class ServingMeters {
                 "Size of the files of cold values, including garbage.",
                 Map.of(),
                 cold::fileBytes);
-        meters.gauge("meridian.cold.cache.bytes", "Memory of the cache of cold values.", Map.of(), cold::cacheBytes);
+
         meters.gauge(
                 "meridian.cold.unreadable.values",
                 "Cold values that are known to be unreadable on this node.",
                 Map.of(),
                 cold::unreadableCount);
         meters.count("meridian.cold.reads", "Cold values read from disk.", Map.of(), cold::reads);
-        meters.count(
-                "meridian.cold.written.bytes",
-                "Bytes written to files of cold values, including by compaction.",
-                Map.of(),
-                cold::writtenBytes);
     }
 
     private void measureSleep(SleepScheduler sleep) {

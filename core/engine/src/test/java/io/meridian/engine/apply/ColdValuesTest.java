@@ -20,6 +20,7 @@ import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.Spill;
 import io.meridian.engine.testing.CommandLine;
+import io.meridian.engine.testing.Golden;
 import io.meridian.engine.testing.HeapStorage;
 import io.meridian.engine.testing.RedisCli;
 import java.io.ByteArrayInputStream;
@@ -211,6 +212,17 @@ class ColdValuesTest {
         linked[linked.length / 2] ^= 1;
         assertThatThrownBy(() -> new SnapshotExpansion(new ByteArrayInputStream(linked), redis.storage).readAllBytes())
                 .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void aStoredSnapshotOfFormat7Loads() throws IOException {
+        run("SET string " + VALUE + " EX 100");
+        run("HSET hash f " + VALUE);
+        spillAll();
+        run("SET resident v");
+
+        Golden.assertSame("snapshot-linked", Bytes.of(saveLinked(state)));
+        assertThat(load(Golden.read("snapshot-linked"), redis.storage).digest()).isEqualTo(state.digest());
     }
 
     @Test

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.server.CommandLines;
+import io.meridian.testkit.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A created database that is three times as large as its nodes' memory. */
+final class ColdValuesIT {
+    private static final int KEYS = 1_200;
+    private static final long LIMIT = 16 << 20;
+    private static final String VALUE = "v".repeat(40_000);
+
+    @TempDir
+    private Path folder;
+
+    private LocalCluster start(int nodes) throws Exception {
+        LocalCluster cluster = LocalCluster.start(
+                ClusterPlan.oneRegion(nodes)
+                        .withGroups(2)
+                        .with(ManagementClient.SETTINGS)
+                        .with("limits.maxmemory: 16MiB\nbackup: {folder: "
+                                + Files.createDirectories(folder.resolve("saved")) + "}"),
+                folder);
+        Await.until(
+                "the level is raised",
+                () -> cluster.node("us-1").store().replicas().stream()
+                        .allMatch(replica -> replica.featureLevel() >= FeatureLevels.LEVEL_4));
+        return cluster;
+    }
+
+    private static BackedUpDatabase create(LocalCluster cluster, String fields) {
+        return BackedUpDatabase.create(
+                cluster, ManagementClient.of(cluster, "us-1", "alice"), "large", ",'plan':'fixed_1gb'" + fields);
+    }
+
+    private static Set<String> fill(BackedUpDatabase database) {
+        Set<String> replies = new HashSet<>();
+        try (Client client = database.client("us-1")) {
+            for (int from = 0; from < KEYS; from += 20) {
+                replies.addAll(client.pipeline(IntStream.range(from, from + 20)
+                        .mapToObj(i -> "SET k" + i + " " + VALUE + i)
+                        .toList()));
+            }
+        }
+        return replies;
+    }
+
+    private static void assertValues(BackedUpDatabase database, String node, String consistency) {
+        try (Client client = database.client(node)) {
+            client.run("MERIDIAN CONSISTENCY " + consistency);
+            for (int i = 0; i < KEYS; i += 6) {
+                List<String> replies = client.pipeline(List.of(
+                        "GET k" + i,
+                        "MGET k" + (i + 1) + " k" + (i + 2),
+                        "EVAL_RO 'return redis.call(ARGV[1], KEYS[1])' 1 k" + (i + 3) + " GET",
+                        "MULTI",
+                        "GET k" + (i + 4),
+                        "GET k" + (i + 5),
+                        "EXEC"));
+                assertThat(String.join(" ", replies).replace(VALUE, "#"))
+                        .containsSubsequence(
+                                IntStream.range(i, i + 6).mapToObj(n -> "#" + n).toList());
+            }
+        }
+        Await.until(
+                "the node is within its limit",
+                () -> database.cluster().node(node).store().memoryBytes() <= LIMIT);
+    }
+
+    @Test
+    void itsValuesGoColdByDefault() throws Exception {
+        try (LocalCluster cluster = start(1)) {
+            BackedUpDatabase database = create(cluster, "");
+
+            assertThat(fill(database)).containsOnly("OK");
+
+            assertValues(database, "us-1", "eventual");
+            assertValues(database, "us-1", "linearizable");
+            assertThat(database.run("us-1", "INFO memory").getFirst()).contains("maxmemory:1073741824");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void itsOwnerCanKeepThemInMemory() throws Exception {
+        try (LocalCluster cluster = start(1)) {
+            assertThat(fill(create(cluster, ",'limits':{'cold_values':0}")))
+                    .anyMatch(reply -> reply.startsWith("-OOM"));
+            assertThat(cluster.node("us-1").store().sleep().cold().coldBytes()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void itIsMovedBackedUpRestoredAndRestarted() throws Exception {
+        try (LocalCluster cluster = start(3)) {
+            BackedUpDatabase database = create(cluster, "");
+            assertThat(fill(database)).containsOnly("OK");
+            String other = cluster.node("us-1")
+                            .router()
+                            .layouts()
+                            .now(database.id())
+                            .main()
+                            .equals("us/0")
+                    ? "us/1"
+                    : "us/0";
+
+            var moved = CommandLines.run(List.of(
+                    "admin",
+                    "move-database",
+                    database.name(),
+                    "--to",
+                    other,
+                    "--admin",
+                    cluster.adminUrl("us-1"),
+                    "--admin-token",
+                    "root-key"));
+            assertThat(moved.status()).as(moved.toString()).isZero();
+            String backup = database.backUp("all");
+            assertThat(database.run("us-1", "APPEND k0 x", "DEL k1")).hasSize(2);
+            database.restore(backup);
+            cluster.kill("us-2");
+            cluster.start("us-2");
+            cluster.awaitServing();
+
+            for (String node : cluster.plan().nodes()) {
+                assertValues(database, node, "linearizable");
+                assertValues(database, node, "session");
+            }
+        }
+    }
+}
