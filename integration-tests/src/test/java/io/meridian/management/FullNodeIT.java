@@ -27,7 +27,7 @@ final class FullNodeIT {
         try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
             ManagementClient root = ManagementClient.of(cluster, "us-1", "root");
             // A database that may sleep would make room by itself.
-            String awake = ",'owner':'alice','limits':{'sleep_after_millis':0}";
+            String awake = ",'owner':'alice','limits':{'sleep_after_millis':0,'cold_values':0}";
             JsonNode big = root.create("big", awake);
             JsonNode small = root.create("small", awake);
             String name = big.get("name").asText();

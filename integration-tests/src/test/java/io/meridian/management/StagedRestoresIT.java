@@ -61,7 +61,10 @@ final class StagedRestoresIT {
 
     private static BackedUpDatabase create(LocalCluster cluster, String label) {
         return BackedUpDatabase.create(
-                cluster, ManagementClient.of(cluster, "us-1", "alice"), label, ",'plan':'fixed_1gb'");
+                cluster,
+                ManagementClient.of(cluster, "us-1", "alice"),
+                label,
+                ",'plan':'fixed_1gb','limits':{'cold_values':0}");
     }
 
     private static int admin(LocalCluster cluster, String... args) {
@@ -214,7 +217,7 @@ final class StagedRestoresIT {
                     cluster,
                     ManagementClient.of(cluster, "us-1", "root"),
                     "awake",
-                    ",'plan':'fixed_1gb','limits':{'sleep_after_millis':0}");
+                    ",'plan':'fixed_1gb','limits':{'sleep_after_millis':0,'cold_values':0}");
             fill(database);
             String backup = database.backUp("one");
             var _ = database.run("us-1", "SET later 1");

@@ -167,7 +167,8 @@ final class TenantLimitsIT {
 
     @Test
     void aDatabaseAboveHalfOfTheNodesMemoryRestoresItsBackup() {
-        BackedUpDatabase database = BackedUpDatabase.create(cluster, client("alice"), "large", "");
+        BackedUpDatabase database =
+                BackedUpDatabase.create(cluster, client("alice"), "large", ",'limits':{'cold_values':0}");
         String value = "v".repeat(100_000);
         for (int i = 0; i < 100; i++) {
             assertThat(database.run("us-1", "SET k" + i + " " + value)).containsExactly("OK");

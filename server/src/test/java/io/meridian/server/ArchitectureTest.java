@@ -260,7 +260,7 @@ final class ArchitectureTest {
     void onlyClassesWithAFallbackCreateHardLinks() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(SleepFolder|RetainedSnapshots)")
+                .haveNameNotMatching(".*\\.(Folders|RetainedSnapshots)")
                 .should()
                 .callMethod(Files.class, "createLink", Path.class, Path.class)
                 .because("some file systems have none")

@@ -66,7 +66,7 @@ final class MetricsPageIT {
 
     private static final List<Section> SECTIONS = List.of(
             new Section("Clients and commands", "connect|blocked|max_clients|commands|errors|net_|time_", ""),
-            new Section("Memory and keys", "memory|sleep|keyspace|expired|evicted", ""),
+            new Section("Memory and keys", "memory|sleep|cold|keyspace|expired|evicted", ""),
             new Section("Groups and replicas", "group|server", ""),
             new Section("Node, disk and network", "node|disk|network|wan|topology|certificate", ""),
             new Section("Backups", "backup", "These exist only if backups are configured."),
@@ -112,7 +112,8 @@ final class MetricsPageIT {
                 .with("limits: {maxmemory: 16MiB}");
         try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
             ManagementClient root = ManagementClient.of(cluster, "us-1", "root");
-            JsonNode database = root.create("shop", ",'owner':'alice','budget':100,'limits':{'sleep_after_millis':0}");
+            JsonNode database = root.create(
+                    "shop", ",'owner':'alice','budget':100,'limits':{'sleep_after_millis':0,'cold_values':0}");
             String token = database.get("rest_token").asText();
             ManagementClient tenant =
                     new ManagementClient(cluster.restUrl("us-1"), Map.of("Authorization", "Bearer " + token));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.cold;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -9,7 +10,7 @@ public final class ColdUsage {
     private long eligibleBytes;
     private long coldBytes;
     // Allocated with the first stub, because most tables never have one.
-    private Map<Long, Long> liveBytes = Map.of();
+    private Map<Long, Long> liveBytes = Collections.emptyMap();
 
     /** See {@link ColdStub#eligibleBytes}; it includes the values that are cold. */
     public long eligibleBytes() {

@@ -2,12 +2,11 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.cold.ColdAccount;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdStub;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.cold.LoadBudget;
-import io.meridian.engine.part.PartContext;
 import io.meridian.engine.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,30 +34,28 @@ import org.jspecify.annotations.Nullable;
 public final class ColdValues {
     private final Databases databases;
     private final Set<Object> spilling;
-    private final PartContext context;
+    private final ColdAccount account;
     private final LoadBudget budget = new LoadBudget();
-    private ColdStorage storage = ColdStorage.NONE;
-    private long coldBytes;
-    private long spillableBytes;
+
     private long warmedBytes;
     private @Nullable ColdValueException failure;
 
     /** A key table, which may have been flushed or put to sleep since it was found. */
     record Table(DatabaseKeys owner, NumberedKeys keys) {}
 
-    ColdValues(Databases databases, Set<Object> spilling, PartContext context) {
+    ColdValues(Databases databases, Set<Object> spilling) {
         this.databases = databases;
         this.spilling = spilling;
-        this.context = context;
+        this.account = databases.cold;
     }
 
     /** Sets the storage, before the state has any keys. */
     public void storage(ColdStorage replacement) {
-        storage = replacement;
+        account.storage(replacement);
     }
 
     public ColdStorage storage() {
-        return storage;
+        return account.storage();
     }
 
     public LoadBudget budget() {
@@ -67,12 +64,12 @@ public final class ColdValues {
 
     /** Whether a database's setting and the group's feature level let its values go cold. */
     public boolean isEnabled(int database) {
-        return context.featureLevel() >= FeatureLevels.LEVEL_4 && storage.isEnabled(database);
+        return account.isEnabled(database);
     }
 
     /** The part of the memory account that is in cold values. */
     public long coldBytes() {
-        return coldBytes;
+        return account.coldBytes();
     }
 
     public long coldBytes(int database) {
@@ -81,14 +78,14 @@ public final class ColdValues {
 
     /** The resident bytes that would be freed if all values went cold that may. */
     public long spillableBytes() {
-        return spillableBytes;
+        return account.spillableBytes();
     }
 
     /** The part of a database's size that needs no memory: it is cold, or goes cold when the memory is needed. */
     public long offloadableBytes(int database) {
         return figure(
                 database,
-                keys -> keys.coldBytes + (keys.spillableBytes > 0 && storage.canSpill() ? keys.spillableBytes : 0));
+                keys -> keys.coldBytes + (keys.spillableBytes > 0 && storage().canSpill() ? keys.spillableBytes : 0));
     }
 
     /** The part of a database's size that could be cold, whatever its setting; 0 while it is asleep. */
@@ -106,24 +103,10 @@ public final class ColdValues {
         return warmedBytes;
     }
 
-    void countCold(long more) {
-        coldBytes += more;
-    }
-
-    void recount(DatabaseKeys database, boolean maySleep) {
-        long now = database.mayGoCold() && !maySleep ? database.eligibleBytes - database.coldBytes : 0;
-        spillableBytes += now - database.spillableBytes;
-        database.spillableBytes = now;
-    }
-
     /** A wake needs memory for all values, so a large database stays awake, and its values go cold instead. */
     public boolean isTooLargeToSleep(int database) {
         DatabaseKeys keys = databases.find(database);
-        return keys != null && isTooLargeToSleep(keys);
-    }
-
-    boolean isTooLargeToSleep(DatabaseKeys database) {
-        return database.mayGoCold() && !storage.maySleepWith(database.eligibleBytes);
+        return keys != null && keys.isTooLargeToSleep();
     }
 
     /** The length of the records that the state refers to, by file. It visits every resident database. */
@@ -173,7 +156,7 @@ public final class ColdValues {
     /** Brings a cold value back into its table, and returns the new slot. Needs the exclusive lock. */
     Object warm(NumberedKeys keys, Object slot) {
         ColdStub stub = Slot.stub(slot);
-        Object warmed = Slot.warmed(slot, readForEntry(() -> storage.take(stub.record())));
+        Object warmed = Slot.warmed(slot, readForEntry(() -> storage().take(stub.record())));
         keys.swap(slot, warmed);
         warmedBytes += stub.valueBytes();
         return warmed;

@@ -149,8 +149,18 @@ final class DatabaseKeys extends DueHeap.Item implements NumberedKeys.Owner {
     }
 
     /** Cold values that writes bring back must be able to leave again, even after the setting is turned off. */
-    boolean mayGoCold() {
+    private boolean mayGoCold() {
         return isColdEnabled || coldBytes > 0;
+    }
+
+    boolean isTooLargeToSleep() {
+        return mayGoCold() && !all.cold.storage().maySleepWith(eligibleBytes);
+    }
+
+    void recountSpillable(boolean maySleep) {
+        long now = mayGoCold() && !maySleep ? eligibleBytes - coldBytes : 0;
+        all.cold.countSpillable(now - spillableBytes);
+        spillableBytes = now;
     }
 
     @Override

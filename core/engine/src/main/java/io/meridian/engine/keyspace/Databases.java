@@ -5,6 +5,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.DueHeap;
+import io.meridian.engine.cold.ColdAccount;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.ordered.HiddenKeyspace;
@@ -43,7 +44,7 @@ public final class Databases {
 
     final HiddenTables hidden;
     final Residency residency;
-    final ColdValues cold;
+    final ColdAccount cold;
     private final NumberedKeys.Common common;
     private final PartContext context;
     private long size;
@@ -55,7 +56,7 @@ public final class Databases {
         this.context = context;
         this.hidden = new HiddenTables(byId, staged, context, parts.withTables());
         this.residency = new Residency(this, common, context, readers);
-        this.cold = new ColdValues(this, common.inPlace().spilling, context);
+        this.cold = new ColdAccount(context::featureLevel);
     }
 
     @Nullable

@@ -66,6 +66,7 @@ public final class GroupKeys {
     private final KeyOwnerships ownerships = context.ownerships();
     private final KeyListeners listeners = context.listeners();
     private final Databases databases;
+    private final ColdValues coldValues;
     private long version;
     private long aheadMillis;
     private int featureLevel;
@@ -113,6 +114,7 @@ public final class GroupKeys {
         NumberedKeys.Common common = new NumberedKeys.Common(hash, removals, useClock, inPlace);
         this.parts = core.with(registered, context);
         this.databases = new Databases(common, context, parts, () -> readers);
+        this.coldValues = new ColdValues(databases, inPlace.spilling);
         this.empty = new NumberedKeys(common, new DatabaseKeys(0, databases), false);
     }
 
@@ -342,7 +344,7 @@ public final class GroupKeys {
     }
 
     public ColdValues coldValues() {
-        return databases.cold;
+        return coldValues;
     }
 
     public Databases databases() {

@@ -69,7 +69,7 @@ public final class KeysLoader {
                     .toArray();
             if (chosen.length > 0 && number != HiddenKeyspace.NUMBER) {
                 List<ColdRecord> records = storage.append(Arrays.stream(chosen)
-                        .mapToObj(i -> Spill.encode(slots[i]))
+                        .mapToObj(i -> Slot.encoded(slots[i]))
                         .toList());
                 for (int i = 0; i < chosen.length; i++) {
                     slots[chosen[i]] = Slot.cooled(slots[chosen[i]], records.get(i));

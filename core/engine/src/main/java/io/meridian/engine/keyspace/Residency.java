@@ -197,9 +197,9 @@ public final class Residency {
         boolean maySleep = bytes >= SLEEP_BYTES_MIN
                 && bytes <= database.sleepBytesMax
                 && database.stub == null
-                && !databases.cold.isTooLargeToSleep(database);
+                && !database.isTooLargeToSleep();
         long now = maySleep ? bytes - database.coldBytes : 0;
-        databases.cold.recount(database, maySleep);
+        database.recountSpillable(maySleep);
         sleepableBytes += now - database.sleepableBytes;
         database.sleepableBytes = now;
         if (now > largestSleepableBytes() && !database.isBeingReplaced) {
@@ -233,11 +233,8 @@ public final class Residency {
     /** Starts copying a database's keys for its file; null if it is asleep, has no keys or too many, or the level is too low. */
     public @Nullable Departure beginSleep(int database) {
         DatabaseKeys keys = databases.find(database);
-        boolean isPossible = keys != null
-                && keys.stub == null
-                && keys.size > 0
-                && database != pinned
-                && !databases.cold.isTooLargeToSleep(keys);
+        boolean isPossible =
+                keys != null && keys.stub == null && keys.size > 0 && database != pinned && !keys.isTooLargeToSleep();
         return isPossible && context.featureLevel() >= FeatureLevels.LEVEL_3
                 ? new Departure(
                         Objects.requireNonNull(keys), databases.hidden.summarize(keys), databases.cold.storage())

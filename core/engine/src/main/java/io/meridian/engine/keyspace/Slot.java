@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.cold.ColdRecord;
@@ -14,6 +15,7 @@ import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueType;
+import io.meridian.engine.value.ValueTypes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,13 @@ final class Slot {
     /** The stub in a slot that {@link #isCold}. */
     static ColdStub stub(Object slot) {
         return ColdStub.in((byte[]) slot);
+    }
+
+    /** The record of a value that is in memory. */
+    static Bytes encoded(Object slot) {
+        ByteWriter out = new ByteWriter(Math.toIntExact(memoryBytes(slot)));
+        ValueTypes.write(out, value(slot));
+        return out.toBytes();
     }
 
     /** The same key with its value in a record. */

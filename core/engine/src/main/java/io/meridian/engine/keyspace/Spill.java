@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
-import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdValueException;
-import io.meridian.engine.value.ValueTypes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,18 +43,12 @@ public final class Spill {
                 stubs.add(slot);
             } else {
                 slots.add(slot);
-                encoded.add(encode(slot));
+                encoded.add(Slot.encoded(slot));
             }
             if (slot instanceof KeyEntry) {
                 unchanged.add(slot);
             }
         }
-    }
-
-    static Bytes encode(Object slot) {
-        ByteWriter out = new ByteWriter((int) Math.min(BYTES_MAX, Slot.memoryBytes(slot)));
-        ValueTypes.write(out, Slot.value(slot));
-        return out.toBytes();
     }
 
     /** The longest idle of the next eligible values in hash order, which are a random sample. It may find none. */
