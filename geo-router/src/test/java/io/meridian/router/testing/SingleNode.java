@@ -190,6 +190,7 @@ public final class SingleNode implements AutoCloseable {
                         policy,
                         main.time(),
                         main.sleepAfter(),
+                        main.coldValues(),
                         main.record()));
     }
 
