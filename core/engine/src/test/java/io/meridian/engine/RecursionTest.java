@@ -76,6 +76,8 @@ class RecursionTest {
             entry("Codec", TYPES),
             entry("RecordCodec", TYPES),
             entry("DueHeap", "a binary heap of an int-sized list is at most 31 levels deep"),
+            entry("BlockReader", ONCE),
+            entry("SnapshotExpansion", ONCE),
             entry("CallerCheck", ONCE),
             entry("CommandReplies", ONCE),
             entry("ExpiryQuery", ONCE),

@@ -331,7 +331,7 @@ class SnapshotTest {
             file[8] = (byte) version;
             assertThatThrownBy(() -> load(file))
                     .hasMessage("a snapshot in format " + version
-                            + ", written by another version of Meridian; this version reads format 5 or 6");
+                            + ", written by another version of Meridian; this version reads format 5 to 7");
         }
     }
 
