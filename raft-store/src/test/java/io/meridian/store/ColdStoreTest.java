@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ final class ColdStoreTest {
     }
 
     @Test
+    @Tag("long")
     void aBackupHasAllValuesAndIsRecoveredWithinAMemoryLimit() throws Exception {
         GroupFiles files = new GroupFiles(
                 new FolderTarget(Files.createDirectories(directory.resolve("target"))), "shop", StoreCluster.GROUP);
@@ -161,6 +163,7 @@ final class ColdStoreTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aReplicaWithADamagedValueContinuesFromAPeersSnapshot(boolean isFoundByWrite) throws Exception {
         try (StoreCluster cluster = filled(List.of("a", "b", "c"), List.of())) {
             cluster.compactLog();
@@ -181,6 +184,7 @@ final class ColdStoreTest {
     }
 
     @Test
+    @Tag("long")
     void aSoleReplicaServesItsOtherKeysAndRecoversOnceTheDamagedOnesAreReplaced() throws Exception {
         try (StoreCluster cluster = filled(List.of("a"), List.of())) {
             cluster.compactLog();
@@ -197,6 +201,7 @@ final class ColdStoreTest {
     }
 
     @Test
+    @Tag("long")
     void aFolderThatCannotBeWrittenRefusesWritesAndLosesNothing() throws Exception {
         try (StoreCluster cluster = filled(List.of("a"), List.of())) {
             Path folder = cluster.groupDirectoryOf("a").resolve("cold");

@@ -40,7 +40,10 @@ public final class Errors {
     public static final Reply.Failure OUT_OF_MEMORY =
             FailureKind.OOM.failure("command not allowed when used memory > 'maxmemory'.");
 
-    /** What a leader tells its client in place of {@link #OUT_OF_MEMORY} if the disk is the cause. It is never replicated. */
+    /**
+     * What a leader tells its client in place of {@link #OUT_OF_MEMORY} if the disk is the cause. It is never
+     * replicated.
+     */
     public static final Reply.Failure NO_DISK_FOR_VALUES = new Reply.Failure(
             OUT_OF_MEMORY.line() + " No value can go cold, because the node's disk is nearly full or failing.");
 

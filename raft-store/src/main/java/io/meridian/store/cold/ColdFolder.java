@@ -161,8 +161,8 @@ public final class ColdFolder {
     /**
      * Links files into the folder of a snapshot, which the caller syncs. Returns their lengths by name.
      *
-     * <p>A new file is synced and read first, and must be intact: the previous snapshot and the log may be the last good
-     * copy of its values. One that an earlier snapshot had is no worse here than there.
+     * <p>A new file is synced and read first, and must be intact: the previous snapshot and the log may be the last
+     * good copy of its values. One that an earlier snapshot had is no worse here than there.
      */
     public Map<String, Long> linkInto(Path snapshot, Set<Long> linked) throws IOException {
         Map<String, Long> lengths = new TreeMap<>();
@@ -234,8 +234,8 @@ public final class ColdFolder {
     }
 
     /**
-     * The files whose live records should be copied to a new one: suspects, those that are half garbage, and small ones.
-     * Nothing more is appended to them.
+     * The files whose live records should be copied to a new one: suspects, those that are half garbage, and small
+     * ones. Nothing more is appended to them.
      */
     Set<Long> chooseToCompact(Map<Long, Long> liveBytes) {
         List<File> used = files.values().stream()

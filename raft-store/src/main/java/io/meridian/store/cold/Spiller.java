@@ -80,7 +80,8 @@ public final class Spiller {
     }
 
     /**
-     * Deletes the files without live records, unless a walk or a move may still read them. No other state may be loading.
+     * Deletes the files without live records, unless a walk or a move may still read them. No other state may be
+     * loading.
      *
      * @return the length of the deleted files that a snapshot may still link
      */

@@ -77,13 +77,14 @@ public record MemoryRules(
     }
 
     /**
-     * Whether a database's values may go cold. By default those of a created one may if its limit exceeds the node's, or is
-     * not known yet: a node replays its logs before it has loaded the records.
+     * Whether a database's values may go cold. By default those of a created one may if its limit exceeds the node's,
+     * or is not known yet: a node replays its logs before it has loaded the records.
      */
     public boolean hasColdValues(int database) {
         DatabaseRules own = rulesOf(database);
+        boolean isUnknown = overrides.of(database) == null && !databases.containsKey(database);
         return own.coldValues.orElse(
-                DatabaseIds.isCreated(database) && (own.bytesMax.isEmpty() || own.bytesMax.get() > bytesMax));
+                DatabaseIds.isCreated(database) && (isUnknown || own.bytesMax.orElse(0L) > bytesMax));
     }
 
     /** The limit for a database's keys and values, including cold ones. */

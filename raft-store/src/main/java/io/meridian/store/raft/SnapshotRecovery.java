@@ -41,7 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a peer's snapshot when a committed entry needs a sleeping database whose file is lost here, and outdated on all peers, or when a cold value is unreadable. The applier continues from that state, and skips the entries that it covers.
+ * Fetches a peer's snapshot when a committed entry needs a sleeping database whose file is lost here, and outdated on
+ * all peers, or when a cold value is unreadable. The applier continues from that state, and skips the entries that it
+ * covers.
  *
  * <p>Raft takes no part: the replica's log, vote and snapshot stay as they are until it saves its next snapshot, and
  * after a crash before that it recovers again. Applier thread only.

@@ -28,10 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the files of a snapshot's sleeping databases and cold values, except those that the receiver has. One thread uses an
- * instance once.
+ * Fetches the files of a snapshot's sleeping databases and cold values, except those that the receiver has. One thread
+ * uses an instance once.
  *
- * <p>A database's file that is unusable on the sender is left out. Its stub remains, and the receiver then asks its other peers.
+ * <p>A database's file that is unusable on the sender is left out. Its stub remains, and the receiver then asks its
+ * other peers.
  */
 final class SleeperTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(SleeperTransfer.class);

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves and loads a snapshot: one file with the state, and a hard link to each file of a sleeping database or of cold values. They have
- * their own checksums, because JRaft does not check content.
+ * Saves and loads a snapshot: one file with the state, and a hard link to each file of a sleeping database or of cold
+ * values. They have their own checksums, because JRaft does not check content.
  */
 public final class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);

@@ -33,11 +33,14 @@ import org.slf4j.LoggerFactory;
 public final class SpillScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(SpillScheduler.class);
 
-    /** Values go cold in the background while less than the limit divided by this is free. Idle databases sleep earlier. */
+    /**
+     * Values go cold in the background while less than the limit divided by this is free. Idle databases sleep earlier.
+     */
     private static final int FREE_DIVISOR = 16;
 
     /**
-     * Limit (memory): Cache of cold values | The free part of {@code limits.maxmemory}, and at least 1/{CACHE_DIVISOR} of it | Values that were not read lately are evicted
+     * Limit (memory): Cache of cold values | The free part of {@code limits.maxmemory}, and at least 1/{CACHE_DIVISOR}
+     * of it | Values that were not read lately are evicted
      */
     private static final int CACHE_DIVISOR = 32;
 
@@ -51,7 +54,8 @@ public final class SpillScheduler {
     static final int READERS = 16;
 
     /**
-     * Limit (waiting): Reads of cold values waiting for a thread | {WAITING_MAX} per node | The query runs as a long read
+     * Limit (waiting): Reads of cold values waiting for a thread | {WAITING_MAX} per node | The query runs as a long
+     * read
      */
     private static final int WAITING_MAX = 4_096;
 

@@ -23,7 +23,8 @@ public record ColdStub(ColdRecord record, int valueBytes, int type) {
     private static final int LENGTH = 25;
 
     /**
-     * Limit (memory): Values that can go [cold](../guides/cold-values.md) | From {VALUE_BYTES_MIN} to {VALUE_BYTES_MAX}, without field expiries | Others stay in memory, like all keys
+     * Limit (memory): Values that can go [cold](../guides/cold-values.md) | From {VALUE_BYTES_MIN} to
+     * {VALUE_BYTES_MAX}, without field expiries | Others stay in memory, like all keys
      */
     private static final int VALUE_BYTES_MIN = 256;
 

@@ -17,7 +17,8 @@ import java.util.TreeSet;
  */
 public final class LoadBudget {
     /**
-     * Limit (memory): Values that one command, or one script or transaction that writes, uses in a database with [cold values](../guides/cold-values.md) | {BYTES_MAX} of those that can go cold | {@code OOM}; nothing is changed
+     * Limit (memory): Values that one command, or one script or transaction that writes, uses in a database with [cold
+     * values](../guides/cold-values.md) | {BYTES_MAX} of those that can go cold | {@code OOM}; nothing is changed
      */
     public static final long BYTES_MAX = 64L << 20;
 

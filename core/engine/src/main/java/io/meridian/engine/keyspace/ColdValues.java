@@ -180,8 +180,8 @@ public final class ColdValues {
     }
 
     /**
-     * Chooses values that have not been used lately, from the table that has the most in memory. Empty if no value may go
-     * cold. A state has one spill at a time.
+     * Chooses values that have not been used lately, from the table that has the most in memory. Empty if no value may
+     * go cold. A state has one spill at a time.
      */
     public Optional<Spill> beginSpill(long bytes) {
         return tables(owner -> owner.spillableBytes > 0).stream()

@@ -230,7 +230,10 @@ public final class Residency {
         return database.id == pinned || databases.isBeingCopied(database.id);
     }
 
-    /** Starts copying a database's keys for its file; null if it is asleep, has no keys or too many, or the level is too low. */
+    /**
+     * Starts copying a database's keys for its file; null if it is asleep, has no keys or too many, or the level is too
+     * low.
+     */
     public @Nullable Departure beginSleep(int database) {
         DatabaseKeys keys = databases.find(database);
         boolean isPossible =

@@ -44,8 +44,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs one log on a replica that never sleeps, and on two whose databases sleep, wake, go cold and restart at random, also in
- * the middle of entries. Replies, work units, memory accounts and digests must be equal.
+ * Runs one log on a replica that never sleeps, and on two whose databases sleep, wake, go cold and restart at random,
+ * also in the middle of entries. Replies, work units, memory accounts and digests must be equal.
  */
 class SleepConvergenceTest {
     private static final List<Integer> DATABASES = List.of(0, 1, 7, 65_535);
@@ -138,7 +138,9 @@ class SleepConvergenceTest {
         return DATABASES.get(random.nextInt(DATABASES.size()));
     }
 
-    /** Finishes a spill that commands may have overtaken, spills and compacts, drops garbage, and begins another spill. */
+    /**
+     * Finishes a spill that commands may have overtaken, spills and compacts, drops garbage, and begins another spill.
+     */
     private void spill(SleepingReplica replica) {
         ColdValues cold = replica.state.coldValues();
         Optional.ofNullable(spills.remove(replica)).ifPresent(HeapStorage::complete);
