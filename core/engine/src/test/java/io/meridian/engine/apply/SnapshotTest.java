@@ -327,7 +327,7 @@ class SnapshotTest {
         assertThatThrownBy(() -> load(longer))
                 .isInstanceOf(CorruptSnapshotException.class)
                 .hasMessageContaining("trailing data");
-        for (int version : new int[] {4, 7}) {
+        for (int version : new int[] {4, 8}) {
             file[8] = (byte) version;
             assertThatThrownBy(() -> load(file))
                     .hasMessage("a snapshot in format " + version
