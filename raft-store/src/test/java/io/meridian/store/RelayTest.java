@@ -74,8 +74,12 @@ final class RelayTest {
 
         writeUntilShownBeside(relay);
         writeUntil("another learner relays", () -> far.relayedNodes() == 1);
-        client.run(cluster, "SETRANGE zeros 2000000 x");
-        cluster.compactLog();
+        long index = client.run(cluster, "SETRANGE zeros 2000000 x").index();
+        // The leader retains its log until it knows that the other region has it.
+        Await.until("only a snapshot has the value", () -> {
+            cluster.compactLog();
+            return cluster.leader().source().entry(index).isEmpty();
+        });
         long sent = far.sentBytes();
         long uncompressed = far.uncompressedBytes();
         cluster.start(relay);
