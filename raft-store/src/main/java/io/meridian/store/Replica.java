@@ -14,6 +14,8 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.proto.MoveTargetStatus;
+import io.meridian.proto.StoredDatabase;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.ReplicaStatus;
@@ -36,6 +38,7 @@ import io.meridian.store.leader.LeaderTransfer;
 import io.meridian.store.leader.Leadership;
 import io.meridian.store.membership.LocalReplica;
 import io.meridian.store.membership.Members;
+import io.meridian.store.memory.DatabaseSize;
 import io.meridian.store.propose.AdmissionQueue;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.propose.CommitPush;
@@ -383,6 +386,22 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return state.ownerships();
     }
 
+    /** This replica as the target of a move. */
+    public MoveTargetStatus moveTarget() {
+        return MoveTargetStatus.newBuilder()
+                .setFeatureLevel(featureLevel())
+                .addAllAwaitedNodes(nodesBelowLevel(featureLevel() + 1))
+                .setFreeBytes(evictions.freeBytes())
+                .setAgreedClockMicros(agreedClockMicros())
+                .setAheadMillis(state.aheadMillis())
+                .build();
+    }
+
+    /** The sizes of the databases that have keys here. Blocks while an entry is applied. */
+    public List<StoredDatabase> storedDatabases() {
+        return state.read(DatabaseSize::ofAll);
+    }
+
     /** This replica as the source of a move. */
     public MoveSourceReplica moveSource() {
         return new MoveSourceReplica(state, evictions::freeBytes, gate);
@@ -599,6 +618,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     @Override
     public long memoryBytes() {
         return state.memoryBytes();
+    }
+
+    @Override
+    public long spillableBytes() {
+        return state.memory().spillableBytes();
     }
 
     @Override

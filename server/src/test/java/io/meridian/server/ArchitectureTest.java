@@ -61,7 +61,7 @@ final class ArchitectureTest {
             engine.topic.admin engine.topic.compaction engine.topic.group engine.topic.transaction engine.topic.instance
             engine.family.topic engine.family
 
-            metadata.scram metadata.limit metadata
+            metadata.scram metadata.limit metadata metadata.pin
 
             store.time store.timer store.lock store.memory store.log store.files store.identity store.wire
             store.peer store.transport store.segment store.segment.repair store.common store.disk store.cold store.backup
@@ -85,7 +85,7 @@ final class ArchitectureTest {
 
             control.common control.alarm control.operation control.doctor control.records control.catalog control.usage
             control.identity control.controller control.migration
-            control.move control.placement control.replay control.backup control.backup.database
+            control.move control.capacity control.placement control.replay control.backup control.backup.database
 
             graphql.schema graphql.document graphql.response graphql
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management;
 
+import io.meridian.control.capacity.Capacities;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.controller.Distances;
 import io.meridian.control.operation.Operator;
@@ -64,6 +65,7 @@ public final class ManagementApi {
             DatabaseStates states,
             Locations locations,
             Distances distances,
+            Capacities capacities,
             Supplier<Topology> topology,
             RegionId region,
             Addresses.Listeners listeners,
@@ -90,6 +92,7 @@ public final class ManagementApi {
                 config.plans(),
                 new RegionNames(config.regions().aliases(), node.topology()),
                 node.distances(),
+                node.capacities(),
                 signingKeys.isPresent());
         DatabaseChanges changes =
                 new DatabaseChanges(databases, lookup, options, directory, node.locations(), node.states());

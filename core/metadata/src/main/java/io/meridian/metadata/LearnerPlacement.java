@@ -54,6 +54,28 @@ final class LearnerPlacement {
         }
     }
 
+    /**
+     * While the rebalancer is on, limits the replicas in each region that has outgrown three nodes, unless an operator has
+     * chosen a limit. Existing learners are named, so that they stay until the next change.
+     */
+    static void limitByDefault(Topology before, TopologyRecord.Builder next) {
+        if (!next.getRebalancing().getIsOn()) {
+            return;
+        }
+        for (Region region : new Topology(next.build()).regions()) {
+            if (region.nodes().size() > VoteBalancer.DEFAULT_VOTERS
+                    && !next.containsReplicas(region.id().name())) {
+                next.putReplicas(region.id().name(), VoteBalancer.DEFAULT_VOTERS);
+                for (GroupRecord.Builder group : next.getGroupsBuilderList()) {
+                    before.findGroup(GroupId.parse(group.getId())).stream()
+                            .flatMap(known -> known.learners().stream())
+                            .filter(learner -> before.node(learner).region().equals(region.id()))
+                            .forEach(learner -> group.addLearners(learner.name()));
+                }
+            }
+        }
+    }
+
     private List<Group> groupsIn(RegionId region) {
         return edited.groups().stream().filter(group -> group.covers(region)).toList();
     }

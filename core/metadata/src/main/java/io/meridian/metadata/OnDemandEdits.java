@@ -59,6 +59,31 @@ public final class OnDemandEdits {
                 .build());
     }
 
+    /** Adds a starting group of an existing kind on the given nodes, as the last one. See {@link #added}. */
+    public static Topology addedLike(
+            Topology now,
+            Group like,
+            List<NodeId> voters,
+            List<NodeId> learners,
+            int level,
+            Set<GroupId> reserved,
+            Function<GroupId, Optional<String>> leaderOf)
+            throws RefusedException {
+        GroupSpec spec = GroupSpec.like(like, like.home(), like.survivesRegion(), now);
+        TopologyRecord.Builder next = withGroup(
+                now, TopologyEdit.freeGroupId(now, like.home(), reserved), spec, level, voters, _ -> true, leaderOf);
+        next.getGroupsBuilderList()
+                .getLast()
+                .clearWantedVoters()
+                .clearLearners()
+                .addAllLearners(learners.stream()
+                        .filter(node -> now.replicasMax(now.node(node).region()).isPresent())
+                        .map(NodeId::name)
+                        .sorted()
+                        .toList());
+        return new Topology(next.build());
+    }
+
     private static List<NodeId> votersAt(Topology now, RegionId home, Predicate<NodeId> mayVote)
             throws RefusedException {
         return new TopologyEdit(now).choose(home, VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, mayVote);
@@ -129,10 +154,12 @@ public final class OnDemandEdits {
             group.setWantedVoters(wanted);
         }
 
+        TopologyRecord.Builder next = next(now);
+        LearnerPlacement.limitByDefault(now, next);
         // Only the new group's learners are kept: another group's may change only with a change.
-        TopologyRecord.Builder placed = next(now).addGroups(group);
+        TopologyRecord.Builder placed = next.clone().addGroups(group);
         new LearnerPlacement(now, placed, node -> isElsewhere(now, node, spec) || mayVote.test(node)).write();
-        TopologyRecord.Builder next = next(now).addGroups(placed.getGroupsList().getLast());
+        next.addGroups(placed.getGroupsList().getLast());
         for (GroupRecord.Builder other :
                 next.getGroupsBuilderList().subList(0, now.groups().size())) {
             if (other.getLeader().isEmpty()
@@ -155,10 +182,14 @@ public final class OnDemandEdits {
                 + " placement.groups-max";
     }
 
-    /** Whether another group may be added on demand. Unrestricted ones do not count: a region needs at most two. */
+    /** Whether another group may be added on demand. Unrestricted ones do not count: a region needs at most two. Nor do the rebalancer's further groups of one kind. */
     public static boolean hasRoom(Topology now, int groupsMax) {
         return now.groups().stream()
                         .filter(group -> group.tenancy().getIsOnDemand() && group.isRestricted())
+                        .map(group -> group.isDedicated()
+                                ? group.id()
+                                : GroupSpec.like(group, group.home(), group.survivesRegion(), now))
+                        .distinct()
                         .count()
                 < groupsMax;
     }
@@ -190,12 +221,20 @@ public final class OnDemandEdits {
         return new Topology(next.build());
     }
 
-    /** Removes the layouts of deleted databases. */
+    /** Removes the layouts and pins of deleted databases. */
     public static Topology withoutLayouts(Topology now, Set<Integer> databases) {
         List<LayoutRecord> kept = now.record().getLayoutsList().stream()
                 .filter(stored -> !databases.contains(stored.getDatabase()))
                 .toList();
-        return new Topology(next(now).clearLayouts().addAllLayouts(kept).build());
+        TopologyRecord.Builder next = next(now).clearLayouts().addAllLayouts(kept);
+        if (next.hasRebalancing()) {
+            next.getRebalancingBuilder()
+                    .clearPinnedDatabases()
+                    .addAllPinnedDatabases(now.record().getRebalancing().getPinnedDatabasesList().stream()
+                            .filter(id -> !databases.contains(id))
+                            .toList());
+        }
+        return new Topology(next.build());
     }
 
     private static TopologyRecord.Builder next(Topology now) {

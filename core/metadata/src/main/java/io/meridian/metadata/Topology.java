@@ -117,7 +117,8 @@ public final class Topology {
         Set<String> named = new HashSet<>(group.getLearnersList());
         named.addAll(group.getOutgoingList());
         named.add(group.getLineage().getEpoch().getSource());
-        if (record.getMove().getSource().equals(group.getId())) {
+        if (record.getMove().getSource().equals(group.getId())
+                && !record.getMove().getIsPushed()) {
             // Whichever voter leads the target group reads the keys from its own replica of the source group.
             record.getGroupsList().stream()
                     .filter(target -> target.getId().equals(record.getMove().getTarget()))
@@ -444,6 +445,16 @@ public final class Topology {
                 .setDatabase(database)
                 .setLayout(ByteString.copyFrom(layout.encoded()))
                 .build();
+    }
+
+    /** Whether the rebalancer is on. */
+    public boolean isRebalancing() {
+        return record.getRebalancing().getIsOn();
+    }
+
+    /** The group whose leader carries out a move. */
+    public static String moverOf(MoveRecord move) {
+        return move.getIsPushed() ? move.getSource() : move.getTarget();
     }
 
     /** The move in progress. */

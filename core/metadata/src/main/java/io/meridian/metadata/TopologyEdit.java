@@ -103,6 +103,7 @@ public final class TopologyEdit {
         if (now.findNode(node.id()).isEmpty()) {
             next.addNodes(Topology.recordOf(node).toBuilder().setIsAdded(true).setSince(version));
             awaited.add(node.id().name());
+            LearnerPlacement.limitByDefault(before, next);
         } else if (!now.node(node.id()).equals(node)) {
             node(node.id()).setPeer(node.peer().toString()).setIsAdded(true);
         }
@@ -149,7 +150,7 @@ public final class TopologyEdit {
                         "node " + initialVoter + " does not answer, or has a stopped replica: start or fix it first");
             }
         }
-        next.addGroups(Topology.newGroup(id, initialVoters, version));
+        next.addGroups(Topology.newGroup(id, initialVoters, version).toBuilder().setIsPinned(!voters.isEmpty()));
         // An initial voter that has not joined when the group counts as bootstrapped would be treated as having lost
         // its disk.
         initialVoters.forEach(initialVoter -> awaited.add(initialVoter.name()));
@@ -318,7 +319,57 @@ public final class TopologyEdit {
         if (now().nodesOf(region).isEmpty()) {
             throw new RefusedException(UnknownName.region(region, before));
         }
-        max.ifPresentOrElse(count -> next.putReplicas(region.name(), count), () -> next.removeReplicas(region.name()));
+        if (max.isPresent() || next.hasRebalancing()) {
+            // A 0 keeps the rebalancer from setting its default.
+            next.putReplicas(region.name(), max.orElse(0));
+        } else {
+            next.removeReplicas(region.name());
+        }
+    }
+
+    /**
+     * Gives each group as many replicas as its regions' limits say. Unless the group is pinned, that includes voters beyond
+     * three.
+     *
+     * @param favoured the voters to keep if possible
+     */
+    public void fitReplicas(Predicate<NodeId> isReachable, Set<NodeId> favoured) throws RefusedException {
+        LearnerPlacement.limitByDefault(before, next);
+        Topology now = now();
+        for (Group group : now.groups()) {
+            int max = Math.max(
+                    VoteBalancer.DEFAULT_VOTERS, now.replicasMax(group.home()).orElse(Integer.MAX_VALUE));
+            if (group.voters().size() > max
+                    && !now.spansRegions(group)
+                    && !group(group.id()).getIsPinned()) {
+                setVoters(
+                        group.id(),
+                        group.voters().stream()
+                                .sorted(Comparator.<NodeId, Boolean>comparing(voter -> !isReachable.test(voter))
+                                        .thenComparing(voter -> !favoured.contains(voter))
+                                        .thenComparingInt(new VoteBalancer(now())::of))
+                                .limit(max)
+                                .toList());
+            }
+        }
+        new LearnerPlacement(before, next, isReachable).write();
+    }
+
+    /** Gives one node's replica of a group, with its vote, to another node of the same region. */
+    public void moveReplica(GroupId id, NodeId from, NodeId to) throws RefusedException {
+        GroupRecord.Builder group = group(id);
+        if (group.getVotersList().contains(from.name())) {
+            apply(new VoteBalancer.Move(id, from, to));
+        } else if (group.getLearnersList().contains(from.name())) {
+            group.setLearners(group.getLearnersList().indexOf(from.name()), node(to).getName());
+        } else {
+            throw new RefusedException("node " + from + " has no replica of group " + id + " that can move");
+        }
+    }
+
+    /** Turns the rebalancer on in the seed of a new cluster. */
+    public void startRebalancing() {
+        next.getRebalancingBuilder().setIsOn(true);
     }
 
     /**
@@ -611,7 +662,9 @@ public final class TopologyEdit {
      *     replicas
      */
     public Topology build(String description, String run, Predicate<GroupId> hasLeader, Predicate<NodeId> isReachable) {
-        LearnerPlacement learners = new LearnerPlacement(before, next, isReachable);
+        // A node that is being added does not respond yet, but the change waits for it.
+        LearnerPlacement learners =
+                new LearnerPlacement(before, next, isReachable.or(node -> awaited.contains(node.name())));
         learners.write();
         awaited.addAll(learners.writeOutgoing());
         for (GroupRecord.Builder group : next.getGroupsBuilderList()) {

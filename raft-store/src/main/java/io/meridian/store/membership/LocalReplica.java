@@ -35,6 +35,9 @@ public interface LocalReplica {
 
     long memoryBytes();
 
+    /** The part of those bytes that can go cold. */
+    long spillableBytes();
+
     /** The heap bytes that its sleeping databases would take. */
     long sleepingBytes();
 

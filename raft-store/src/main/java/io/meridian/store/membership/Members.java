@@ -216,6 +216,7 @@ public final class Members {
                                 ? replica.featureLevel()
                                 : Math.max(replica.featureLevel(), context.levelAtStart()))
                 .setMemoryBytes(replica.memoryBytes())
+                .setSpillableBytes(replica.spillableBytes())
                 .setSleepingBytes(replica.sleepingBytes())
                 .setMissingSegments(repair.status().missingSegments())
                 .build();

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
             GroupCommands.Add.class,
             GroupCommands.Remove.class,
             GroupCommands.Balance.class,
+            GroupCommands.Rebalance.class,
             GroupCommands.SpreadMetadata.class,
             GroupCommands.Show.class,
             GroupCommands.Limit.class,

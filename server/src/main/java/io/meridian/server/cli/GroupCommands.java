@@ -73,6 +73,39 @@ final class GroupCommands {
     }
 
     @Command(
+            name = "rebalance",
+            description =
+                    "Turns on the rebalancer, which spreads groups and databases over the nodes and replaces lost "
+                            + "ones. With --dry-run, shows the nodes' utilization, the plan and its reasons.",
+            mixinStandardHelpOptions = true)
+    static final class Rebalance extends OperationCommand.Mutating {
+        @Option(names = "--off", description = "Turns it off instead. A step in progress continues.")
+        private boolean isOff;
+
+        @Option(
+                names = "--pin",
+                paramLabel = "NAME",
+                description =
+                        "Only pins something: a database stays in its group, a group keeps its voters, and a node "
+                                + "gets no further replica and is not replaced.")
+        private List<String> pinned = new ArrayList<>();
+
+        @Option(names = "--unpin", paramLabel = "NAME", description = "Only removes a pin.")
+        private List<String> unpinned = new ArrayList<>();
+
+        @Override
+        List<Parameter> parameters() {
+            List<Parameter> parameters = new ArrayList<>();
+            if (isOff) {
+                parameters.add(new Parameter("off", ""));
+            }
+            pinned.forEach(name -> parameters.add(new Parameter("pin", name)));
+            unpinned.forEach(name -> parameters.add(new Parameter("unpin", name)));
+            return parameters;
+        }
+    }
+
+    @Command(
             name = "spread-metadata",
             description = "Makes the control plane survive a region, online: moves the databases out of the metadata "
                     + "group, and keeps its voters in three regions.",

@@ -78,7 +78,15 @@ public record NodeConfig(
         boolean isTlsOnly =
                 peerSecret.isEmpty() && tls.filter(TlsSettings::betweenNodes).isPresent();
         return new ControlConfig(
-                node, data, topology, databases, join, raft.election(), isTlsOnly, placement.spreadsMetadata());
+                node,
+                data,
+                topology,
+                databases,
+                join,
+                raft.election(),
+                isTlsOnly,
+                placement.spreadsMetadata(),
+                placement.rebalances());
     }
 
     public RegionId region() {

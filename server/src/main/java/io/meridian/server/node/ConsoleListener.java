@@ -105,6 +105,7 @@ final class ConsoleListener implements AutoCloseable {
                         new NodeDatabaseStates(config, serving, backups),
                         serving.placement().locations(),
                         serving.placement().distances(),
+                        serving.placement().capacities(),
                         serving::topology,
                         config.region(),
                         new Addresses.Listeners(
@@ -125,7 +126,8 @@ final class ConsoleListener implements AutoCloseable {
                         new ChangeProgress(serving.metadata()),
                         serving.router().catalog(),
                         serving.catalog().databases().records(),
-                        serving.placement().locations())
+                        serving.placement().locations(),
+                        serving.placement().rebalancer())
                 .all());
         endpoints.addAll(new SurvivalEndpoints(api.lookup(), poller).all());
         this.rest = serving.newRestMount();

@@ -334,6 +334,7 @@ public final class Node implements AutoCloseable {
                         serving.placement().removals())
                 .addTo(operations);
         serving.placement().controller().addTo(operations);
+        serving.placement().rebalancer().addTo(operations);
         new MoveOperations(
                         serving.metadata(),
                         serving.store(),

@@ -3,15 +3,19 @@ package io.meridian.server.node;
 
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.management.redis.DatabaseStates;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
+import io.meridian.metadata.limit.Limit;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.store.memory.MemoryRules;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Tells the management API what this node knows about a database beyond its record. */
@@ -41,6 +45,17 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
                 .limits()
                 .messagesPerDay();
         return (messagesPerDay == 0 ? limits : limits.setMessagesPerDay(messagesPerDay)).build();
+    }
+
+    @Override
+    public long memoryBytesMax(DatabaseRecord record) {
+        // The store may not have the record's rules yet.
+        MemoryRules.DatabaseRules own = new MemoryRules.DatabaseRules(
+                Optional.ofNullable(Limit.MEMORY_BYTES.of(record.getLimits())),
+                Optional.empty(),
+                Optional.ofNullable(Limit.COLD_VALUES.of(record.getLimits())).map(value -> value != 0));
+        return new MemoryRules(serving.maxMemory(), EvictionPolicy.NOEVICTION, Map.of(record.getId(), own))
+                .bytesMaxOf(record.getId());
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.capacity.Capacities;
+import io.meridian.control.capacity.Rebalancer;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.controller.Distances;
 import io.meridian.control.controller.ForgottenGroups;
@@ -16,20 +18,27 @@ import io.meridian.router.Router;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
 
-/** Wires the components that choose, add and remove the groups of managed databases. */
+/** Wires the components that choose, add and remove the groups of managed databases, and the rebalancer. */
 public final class PlacementParts implements AutoCloseable {
     private final GroupRemovals removals;
     private final Locations locations;
     private final OnDemandGroups groups;
     private final Distances distances;
     private final PlacementController controller;
+    private final Capacities capacities;
+    private final Rebalancer rebalancer;
 
     /** Makes the catalog use the allocator. */
     PlacementParts(NodeConfig config, MetadataLoader metadata, Store store, Router router, CatalogParts catalog) {
         ManagedDatabases databases = catalog.databases();
         this.distances = new Distances(metadata);
         this.groups = new OnDemandGroups(metadata, router, config.placement().groupsMax());
-        GroupLoads loads = new GroupLoads(router.catalog(), databases.records(), metadata::topology);
+        this.capacities =
+                new Capacities(metadata::topology, store, config.placement().capacity());
+        this.rebalancer = new Rebalancer(
+                metadata, store, router, groups, capacities, config.placement().capacity());
+        GroupLoads loads =
+                new GroupLoads(router.catalog(), databases.records(), metadata::topology, capacities::pressureOf);
         this.removals = new GroupRemovals(
                 metadata, router, new CatalogCensus(router, catalog.records(), databases.records(), catalog.groups()));
         this.locations = new Locations(metadata::topology, router, groups);
@@ -50,6 +59,14 @@ public final class PlacementParts implements AutoCloseable {
         return locations;
     }
 
+    public Capacities capacities() {
+        return capacities;
+    }
+
+    public Rebalancer rebalancer() {
+        return rebalancer;
+    }
+
     Distances distances() {
         return distances;
     }
@@ -68,6 +85,7 @@ public final class PlacementParts implements AutoCloseable {
 
     @Override
     public void close() {
+        rebalancer.close();
         controller.close();
     }
 }

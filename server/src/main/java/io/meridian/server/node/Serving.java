@@ -195,6 +195,7 @@ public final class Serving implements AutoCloseable {
         kafka.tick();
         catalog.tick();
         placement.controller().tick();
+        placement.rebalancer().tick();
         mover.tick();
     }
 

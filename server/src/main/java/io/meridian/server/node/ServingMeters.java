@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.capacity.Resource;
 import io.meridian.control.doctor.FairShareCheck;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Survival;
 import io.meridian.router.Router;
 import io.meridian.router.budget.TimeBudgets;
@@ -96,6 +98,9 @@ final class ServingMeters {
                     Map.of("survive", goal.word()),
                     () -> serving.placement().controller().risks().below(goal));
         }
+        measureCapacity(
+                serving.placement(),
+                serving.topology().node(serving.metadata().self()).region());
         serving.replicas().listen(new NodeReplicas.Listener() {
             @Override
             public void added(Replica replica, boolean isLate) {
@@ -269,6 +274,21 @@ final class ServingMeters {
                 "Bytes that this node has sent to clients; for HTTP, only bodies and events.",
                 Map.of(),
                 () -> router.traffic().writtenBytes());
+    }
+
+    private void measureCapacity(PlacementParts placement, RegionId region) {
+        for (Resource resource : Resource.ALL) {
+            meters.gauge(
+                    "meridian.capacity.used.ratio",
+                    "What the replicas in this node's region need, as a share of what its responding nodes have.",
+                    Map.of("resource", resource.word()),
+                    () -> placement.capacities().utilizationOf(region).of(resource));
+        }
+        meters.count(
+                "meridian.rebalancer.steps",
+                "Steps that the rebalancer has started from this node.",
+                Map.of(),
+                placement.rebalancer()::steps);
     }
 
     private void measureCommands(Counters counters) {

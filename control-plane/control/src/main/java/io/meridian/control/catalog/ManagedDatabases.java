@@ -429,10 +429,12 @@ public final class ManagedDatabases {
         }
     }
 
+    /** A move that nobody has asked for does not count: it ends with the deletion. */
     private void requireNotMoving(DatabaseRecord record) {
         if (groups.topology()
                 .move()
                 .filter(move -> move.getDatabase() == record.getId())
+                .filter(move -> !move.getIsAutomatic() || record.getRelocation() != DatabaseRecord.Relocation.NONE)
                 .isPresent()) {
             throw Kind.CONFLICT.error(
                     "the database is moving to another group, and nothing was deleted: try again when the move has ended");

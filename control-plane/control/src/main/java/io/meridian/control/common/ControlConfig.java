@@ -25,7 +25,8 @@ public record ControlConfig(
         JoinSettings join,
         Duration electionTimeout,
         boolean isTlsOnlyPeerAuth,
-        boolean spreadsMetadata) {
+        boolean spreadsMetadata,
+        boolean rebalances) {
     public String cluster() {
         return topology.cluster();
     }

@@ -8,9 +8,11 @@ import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.GroupSpec;
+import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.VoterSpread;
+import io.meridian.metadata.pin.Pins;
 import io.meridian.proto.Change;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.MoveRecord;
@@ -20,13 +22,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Starts the topology changes that carry out a managed database's placement, with the same checks as an operator's.
+ * Starts the topology changes for databases' placements and for the rebalancer, with the same checks as an operator's.
  * Thread-safe; its methods block for a few seconds at most.
  */
 public final class AutomaticChanges {
+    private static final String OVERTAKEN = "another change came first";
+
     private final MetadataLoader loader;
     private final Router router;
     private final Layouts layouts;
@@ -44,6 +49,12 @@ public final class AutomaticChanges {
      * @param source where the caller found it; the move is refused if the database or that group has moved since
      */
     public void move(Database database, Bytes prefix, Group source, GroupId target) throws RefusedException {
+        move(database, prefix, source, target, _ -> true);
+    }
+
+    /** The same, unless the newest topology fails a condition. */
+    public void move(Database database, Bytes prefix, Group source, GroupId target, Predicate<Topology> isWanted)
+            throws RefusedException {
         String uuid = database.record().map(DatabaseRecord::getUuid).orElse("");
         ChangeKey key = prefix.isEmpty()
                 ? ChangeKind.MOVE_DATABASE.of(database.name(), target)
@@ -52,6 +63,9 @@ public final class AutomaticChanges {
             Topology now = reports.topology();
             Layout from = layouts.newestRouted(database, now);
             requireUnchanged(source, from.groupOf(prefix), reports);
+            if (!isWanted.test(now)) {
+                throw new RefusedException(OVERTAKEN);
+            }
             Set<String> down = reports.regionsWithout(0);
             if (!down.isEmpty()) {
                 throw new RefusedException("these regions do not respond: " + down + ". Start or remove their nodes");
@@ -65,6 +79,7 @@ public final class AutomaticChanges {
             edit.move(MoveOperations.recordOf(database, from, from.moved(prefix, target.toString()), prefix, key)
                     .setPauseMillis(MoveOperations.PAUSE_MILLIS_DEFAULT)
                     .setIsAutomatic(true)
+                    .setIsPushed(reports.shouldPush(source, group, loader.memoryBytesMax()))
                     .build());
         });
     }
@@ -95,6 +110,37 @@ public final class AutomaticChanges {
         });
     }
 
+    /** Starts {@link TopologyEdit#fitReplicas}, unless the topology has changed since it was planned. */
+    public void fitReplicas(Topology planned, Set<NodeId> favoured) throws RefusedException {
+        start(ChangeKind.FIT_REPLICAS.of(), planned, (edit, reports) -> edit.fitReplicas(reports::mayVote, favoured));
+    }
+
+    /** The same for {@link TopologyEdit#moveReplica}. */
+    public void moveReplica(Topology planned, GroupId group, NodeId from, NodeId to) throws RefusedException {
+        start(ChangeKind.MOVE_REPLICA.of(group, from, to), planned, (edit, _) -> edit.moveReplica(group, from, to));
+    }
+
+    /** Whether the change in progress is one of those two. It may wait for a lost node, so the next one supersedes it. */
+    public static boolean isMovingReplicas(Topology topology) {
+        String kind = topology.record().getChange().getKey().getKind();
+        return topology.isChanging()
+                && (kind.equals(ChangeKind.MOVE_REPLICA.name()) || kind.equals(ChangeKind.FIT_REPLICAS.name()));
+    }
+
+    /** Proposes edited pins, even during a change. The topology shows whether they were committed. */
+    public void propose(Pins pins) throws RefusedException {
+        Topology edited = pins.topology();
+        String metadata = edited.metadataGroup().id().toString();
+        String leader = router.leaderOf(metadata)
+                .orElseThrow(() -> new RefusedException(
+                        "the metadata group " + metadata + " has no leader; restore that group first"));
+        loader.send(
+                new NodeId(leader),
+                new Topology(edited.record().toBuilder()
+                        .setVersion(edited.version() + 1)
+                        .build()));
+    }
+
     private static void requireUnchanged(Group expected, String actual, ReplicaReports reports)
             throws RefusedException {
         boolean isUnchanged = actual.equals(expected.id().toString())
@@ -107,14 +153,28 @@ public final class AutomaticChanges {
         }
     }
 
+    private void start(ChangeKey key, Topology planned, TopologyChanges.Edit what) throws RefusedException {
+        start(key, TopologyChanges.NO_KEYS, isMovingReplicas(planned), (edit, reports) -> {
+            if (reports.topology().version() != planned.version()) {
+                throw new RefusedException(OVERTAKEN);
+            }
+            what.make(edit, reports);
+        });
+    }
+
     private void start(ChangeKey key, Function<Topology, AffectedKeys> keys, TopologyChanges.Edit edit)
             throws RefusedException {
+        start(key, keys, false, edit);
+    }
+
+    private void start(
+            ChangeKey key, Function<Topology, AffectedKeys> keys, boolean supersedes, TopologyChanges.Edit edit)
+            throws RefusedException {
         String run = TopologyChanges.AUTOMATIC_RUN + loader.topology().version();
-        TopologyChanges.ChangeRequest request = new TopologyChanges.ChangeRequest(key, run, false, false);
+        TopologyChanges.ChangeRequest request = new TopologyChanges.ChangeRequest(key, run, false, supersedes);
         Outcome outcome = new TopologyChanges(loader).make(request, keys, edit);
         if (!request.isLastOf(loader.topology())) {
-            throw new RefusedException(
-                    outcome.state() == Outcome.State.REFUSED ? outcome.message() : "another change came first");
+            throw new RefusedException(outcome.state() == Outcome.State.REFUSED ? outcome.message() : OVERTAKEN);
         }
     }
 

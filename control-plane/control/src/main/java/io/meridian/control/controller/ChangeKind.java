@@ -31,6 +31,8 @@ enum ChangeKind {
     BALANCE_REGION("balance the votes of %s"),
     LIMIT_REPLICAS("keep each group on %s of the nodes of %s"),
     UNLIMIT_REPLICAS("keep each group on all nodes of %s"),
+    FIT_REPLICAS("give each group as many replicas as its regions allow"),
+    MOVE_REPLICA("move the replica of group %s from %s to %s"),
     SWITCHOVER_GROUP("switch group %s over to %s"),
     SWITCHOVER_REGION("switch the groups of %s over to %s"),
     FAILOVER_GROUP("fail group %s over to %s"),

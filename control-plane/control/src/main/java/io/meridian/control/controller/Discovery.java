@@ -154,10 +154,13 @@ public final class Discovery {
         return newest.filter(this::hasSelf).map(this::fixed);
     }
 
-    /** Nodes need not agree on the spread: it changes no voter before the metadata group has stored a version. */
+    /** Nodes need not agree on these settings: they change no member before the metadata group has stored a version. */
     private Topology seed() {
         TopologyEdit edit = new TopologyEdit(config.topology());
         edit.keepMetadataSpread(config.spreadsMetadata() && bootstrap.beganEmpty());
+        if (config.rebalances() && (bootstrap.beganEmpty() || bootstrap.hasRestoredState())) {
+            edit.startRebalancing();
+        }
         return edit.now();
     }
 

@@ -14,9 +14,12 @@ import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RoundTrips;
 import io.meridian.metadata.Topology;
+import io.meridian.proto.CapacitySummary;
 import io.meridian.proto.EnterRequest;
 import io.meridian.proto.ExchangeAnswer;
 import io.meridian.proto.ExchangeRequest;
+import io.meridian.proto.MoveTargetStatus;
+import io.meridian.proto.NodeLoad;
 import io.meridian.proto.ProposeAnswer;
 import io.meridian.proto.ProposeRequest;
 import io.meridian.proto.ReplicaReport;
@@ -48,6 +51,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +95,7 @@ public final class MetadataLoader implements AutoCloseable {
     private volatile @Nullable Listener listener;
     private volatile Topology proposed;
     private volatile BooleanSupplier hasLostRecords = () -> true;
+    private volatile Function<CapacitySummary, NodeLoad> loadReporter = _ -> NodeLoad.getDefaultInstance();
     // Whether the topology is authoritative, rather than a seed that changes with the configuration.
     private volatile boolean isFixed;
     // These two are guarded by the lock.
@@ -461,6 +466,42 @@ public final class MetadataLoader implements AutoCloseable {
         List<NodeId> others =
                 nodes.stream().filter(node -> !node.equals(config.node())).toList();
         return reportsIn(requestReports(topology(), others, false).await(timeout), false);
+    }
+
+    /** Sets how this node takes the last survey's result, and answers the next one. */
+    public void reportLoadWith(Function<CapacitySummary, NodeLoad> reporter) {
+        loadReporter = reporter;
+    }
+
+    NodeLoad load(CapacitySummary last) {
+        return loadReporter.apply(last);
+    }
+
+    /** Sends all nodes the last survey's result, and collects their loads. Blocks for a few seconds at most. */
+    public LoadSurvey survey(CapacitySummary last) {
+        Topology own = topology();
+        Broadcast.Results<ExchangeAnswer> answers = Broadcast.send(
+                        others(own).stream().map(NodeId::name).toList(),
+                        node -> exchange(
+                                new NodeId(node),
+                                own,
+                                ExchangeRequest.newBuilder()
+                                        .setWantsReports(true)
+                                        .setCapacity(last)))
+                .await();
+        Map<NodeId, NodeLoad> loads = new TreeMap<>(Map.of(self(), load(CapacitySummary.getDefaultInstance())));
+        answers.replies().forEach((node, answer) -> loads.put(new NodeId(node), answer.getLoad()));
+        return LoadSurvey.of(reportsIn(answers, false), loads);
+    }
+
+    /** A node's replica as the target of a move; empty if it has none, or does not respond. May block for seconds. */
+    Optional<MoveTargetStatus> moveTarget(String group, NodeId node) {
+        return node.equals(self())
+                ? store.replica(group).map(Replica::moveTarget)
+                : MetadataClient.await(exchange(
+                                node, topology(), ExchangeRequest.newBuilder().setMoveTarget(group)))
+                        .filter(ExchangeAnswer::hasMoveTarget)
+                        .map(ExchangeAnswer::getMoveTarget);
     }
 
     /**

@@ -63,6 +63,10 @@ public final class MetadataService extends CatalogPeerGrpc.CatalogPeerImplBase {
                 response.addAllReports(loader.reports(request.getWantsTerms()));
                 response.addAllRestoredGroups(loader.waitingGroups().missingFrom(loader.topology()));
             }
+            if (request.hasCapacity()) {
+                response.setLoad(loader.load(request.getCapacity()));
+            }
+            loader.moveTarget(request.getMoveTarget(), loader.self()).ifPresent(response::setMoveTarget);
             // After the reports: if they show this node as the leader, its log had every committed version by then.
             if (request.getWantsNewest()) {
                 loader.learnFromLog();

@@ -16,6 +16,7 @@ import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.proto.MoveProgress;
 import io.meridian.proto.MoveRecord;
+import io.meridian.proto.MoveTargetStatus;
 import io.meridian.proto.SwitchAnswer;
 import io.meridian.proto.SwitchRequest;
 import io.meridian.router.route.Layouts;
@@ -329,9 +330,14 @@ public final class MoveCoordinator {
         return progress;
     }
 
-    /** Asks the target group's voters for a move's progress; blocks for a few seconds at most. */
+    /** A node's replica as the target of a move; empty if it has none, or does not respond. May block for seconds. */
+    public Optional<MoveTargetStatus> statusOf(String target, String node) {
+        return loader.moveTarget(target, new NodeId(node));
+    }
+
+    /** Asks the voters of the mover's group for a move's progress; blocks for a few seconds at most. */
     Optional<MoveProgress> progressOf(MoveRecord move) {
-        List<String> voters = find(move.getTarget()).stream()
+        List<String> voters = find(Topology.moverOf(move)).stream()
                 .flatMap(group -> group.voters().stream())
                 .map(NodeId::name)
                 .toList();

@@ -103,11 +103,17 @@ public final class MoveOperations {
                     throw new RefusedException(
                             "a database may have " + Layout.PREFIXES_MAX + " placed prefixes at most");
                 }
-                plan.append(planOf(database, source, target, prefix.isEmpty() && !from.isSplit(), replicaReports));
-                plan.append(prefix.isEmpty() ? planOfTopics(database, source) : "");
-                edit.move(recordOf(database, from, next, Bytes.of(prefix), key)
+                Topology now = replicaReports.topology();
+                MoveRecord move = recordOf(database, from, next, Bytes.of(prefix), key)
                         .setPauseMillis(pauseMillis)
-                        .build());
+                        .setIsPushed(replicaReports.shouldPush(
+                                now.group(GroupId.parse(source)),
+                                now.group(GroupId.parse(target)),
+                                loader.memoryBytesMax()))
+                        .build();
+                plan.append(planOf(move, prefix.isEmpty() && !from.isSplit(), replicaReports));
+                plan.append(prefix.isEmpty() ? planOfTopics(database, source) : "");
+                edit.move(move);
             }
         });
         if (request.isDryRun() && outcome.state() == Outcome.State.DONE) {
@@ -174,11 +180,12 @@ public final class MoveOperations {
                 .setDescription(key.description());
     }
 
-    private String planOf(
-            Database database, String source, String target, boolean isEntireDatabase, ReplicaReports replicaReports) {
+    private String planOf(MoveRecord move, boolean isEntireDatabase, ReplicaReports replicaReports) {
+        String source = move.getSource();
+        String target = move.getTarget();
         Group left = replicaReports.topology().group(GroupId.parse(source));
         Optional<Long> own =
-                store.replica(source).map(replica -> replica.moveSource().memoryBytes(database.id()));
+                store.replica(source).map(replica -> replica.moveSource().memoryBytes(move.getDatabase()));
         List<NodeId> lacking = replicaReports.topology().group(GroupId.parse(target)).voters().stream()
                 .filter(voter -> !left.isOn(voter))
                 .toList();
@@ -186,7 +193,7 @@ public final class MoveOperations {
                 + own.orElseGet(() -> replicaReports.memoryBytes(left))
                 + " bytes would be copied from group " + source + " to " + target
                 + "; each node needs that much free memory during the move"
-                + (lacking.isEmpty()
+                + (lacking.isEmpty() || move.getIsPushed()
                         ? ""
                         : ", and " + lacking + " another " + replicaReports.memoryBytes(left)
                                 + " bytes for a replica of " + source);

@@ -249,6 +249,42 @@ public final class OnDemandGroups {
                                             .toList() + ". Meanwhile a database can survive only a node"
                             : ", and too few of that region's nodes are up"));
         }
+        propose(OnDemandEdits.added(
+                now, spec, metadataLevel(), groupsMax, reservedNames(reports), nodesIn(reports), this::leaderOf));
+    }
+
+    /** Adds another group of an existing kind on the given nodes, and waits until it has a leader. */
+    public GroupId addLike(Topology planned, Group like, List<NodeId> voters, List<NodeId> learners)
+            throws RefusedException, TimeoutException, InterruptedException {
+        Topology next = OnDemandEdits.addedLike(
+                planned,
+                like,
+                voters,
+                learners,
+                metadataLevel(),
+                reservedNames(loader.collectReports(false)),
+                this::leaderOf);
+        Group added = next.groups().getLast();
+        propose(next);
+        long deadline = clock.nanos() + TIMEOUT.toNanos();
+        while (clock.nanos() - deadline < 0) {
+            Group group = loader.topology()
+                    .findGroup(added.id())
+                    .filter(found -> found.voters().equals(voters)
+                            && found.regions().equals(added.regions())
+                            && found.survivesRegion() == added.survivesRegion())
+                    .orElseThrow(() -> new RefusedException("another change came first"));
+            if (group.isStarting()) {
+                var _ = advance(group);
+            } else if (isUsable(group)) {
+                return group.id();
+            }
+            clock.sleep(POLL_MILLIS); // no event signals that a group has bootstrapped on other nodes
+        }
+        throw new TimeoutException("group " + added.id() + " was not ready within " + TIMEOUT.toSeconds() + " s");
+    }
+
+    private Set<GroupId> reservedNames(ReplicaReports reports) {
         Set<GroupId> reserved = new HashSet<>(reports.reservedNames());
         reserved.addAll(loader.reservedNames());
         // After a restore, a database may be in a group that has no backup. It must not turn up empty in a new one.
@@ -256,7 +292,7 @@ public final class OnDemandGroups {
                 .flatMap(database -> router.layouts().now(database).groups().stream())
                 .map(GroupId::parse)
                 .forEach(reserved::add);
-        propose(OnDemandEdits.added(now, spec, metadataLevel(), groupsMax, reserved, nodesIn(reports), this::leaderOf));
+        return reserved;
     }
 
     private VoterSpread nodesIn(ReplicaReports reports) {

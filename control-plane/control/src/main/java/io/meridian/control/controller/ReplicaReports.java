@@ -2,6 +2,7 @@
 package io.meridian.control.controller;
 
 import io.meridian.control.operation.Table;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeAddress;
@@ -207,7 +208,8 @@ record ReplicaReports(
         topology.move()
                 .filter(move -> move.getDescription()
                         .equals(topology.record().getChange().getDescription()))
-                .ifPresent(move -> lines.add("the leader of group " + move.getTarget() + " is carrying out the move"));
+                .ifPresent(move ->
+                        lines.add("the leader of group " + Topology.moverOf(move) + " is carrying out the move"));
         for (Group group : affectedGroups()) {
             if (!isSettled(group)) {
                 lines.add("group " + group.id() + ": " + awaits(group));
@@ -234,6 +236,30 @@ record ReplicaReports(
     /** The heap used by a group's keys and values, in bytes. */
     long memoryBytes(Group group) {
         return of(group).mapToLong(ReplicaReport::getMemoryBytes).max().orElse(0);
+    }
+
+    /** The part of those bytes that cannot go cold. */
+    long unspillableBytes(Group group) {
+        return of(group)
+                .mapToLong(report -> report.getMemoryBytes() - report.getSpillableBytes())
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Whether a move's source should push the keys, so that the target's voters need no replica of it. Between regions each
+     * chunk then waits for a round trip, so they get one if it fits easily.
+     *
+     * @param bytesMax the nodes' memory limit
+     */
+    boolean shouldPush(Group source, Group target, long bytesMax) {
+        Predicate<NodeId> hasRoom = voter ->
+                topology.groupsOn(voter).stream().mapToLong(this::memoryBytes).sum() + 2 * memoryBytes(source)
+                        <= bytesMax / 4 * 3;
+        return of(topology.metadataGroup()).anyMatch(report -> report.getFeatureLevel() >= FeatureLevels.LEVEL_4)
+                && target.voters().stream()
+                        .filter(voter -> !source.isOn(voter))
+                        .anyMatch(voter -> source.home().equals(target.home()) || !hasRoom.test(voter));
     }
 
     /** Whether any replica of a group has keys, in memory or asleep. */

@@ -26,7 +26,7 @@ record TopologyChanges(MetadataLoader loader) {
     /** A change may put a node over its memory limit by a quarter; evictions or removals bring it back. */
     private static final int OVERCOMMIT_DIVISOR = 4;
 
-    /** Starts the run id of each change that carries out a managed database's placement. */
+    /** Starts the run id of each change that the cluster begins for a database's placement, or to rebalance. */
     static final String AUTOMATIC_RUN = "placement-";
 
     /** For a change that relocates no keys. */
@@ -72,6 +72,8 @@ record TopologyChanges(MetadataLoader loader) {
                     BALANCE_REGION,
                     LIMIT_REPLICAS,
                     UNLIMIT_REPLICAS,
+                    FIT_REPLICAS,
+                    MOVE_REPLICA,
                     SWITCHOVER_GROUP,
                     SWITCHOVER_REGION,
                     FAILOVER_GROUP,
@@ -93,7 +95,11 @@ record TopologyChanges(MetadataLoader loader) {
 
         /** The next topology version, in which the edit is this change and is in progress. */
         Topology start(TopologyEdit edit, ReplicaReports replicaReports) {
-            return key.storedIn(edit.build(description(), run, replicaReports::isLed, replicaReports::mayVote));
+            Topology next =
+                    key.storedIn(edit.build(description(), run, replicaReports::isLed, replicaReports::mayVote));
+            return run.startsWith(AUTOMATIC_RUN) || !next.record().hasRebalancing()
+                    ? next
+                    : key.pinChoices(replicaReports.topology(), next);
         }
 
         /** The outcome of this change if later changes have followed it. */
@@ -321,7 +327,8 @@ record TopologyChanges(MetadataLoader loader) {
             List<Group> groups = next.groupsOn(node.id()).stream()
                     .flatMap(group -> now.findGroup(group.id()).stream())
                     .toList();
-            long bytes = groups.stream().mapToLong(replicaReports::memoryBytes).sum();
+            long bytes =
+                    groups.stream().mapToLong(replicaReports::unspillableBytes).sum();
             boolean gains = groups.stream().anyMatch(group -> !had.contains(group.id()));
             if (gains
                     && (now.replicasMax(node.region()).isPresent()

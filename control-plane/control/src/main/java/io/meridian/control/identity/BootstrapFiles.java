@@ -3,6 +3,7 @@ package io.meridian.control.identity;
 
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.IdentityFile;
+import io.meridian.store.files.RestoredState;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.identity.ClusterIdentity;
 import io.meridian.store.identity.StoredIncarnations;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +60,13 @@ public final class BootstrapFiles {
     /** Whether the directory began empty, rather than with a restored state or with what an older release wrote. */
     public boolean beganEmpty() {
         return createdMillis() != 0;
+    }
+
+    /** Whether a replica has yet to start from a restored state. */
+    public boolean hasRestoredState() {
+        return Stream.ofNullable(store.resolve("groups").toFile().listFiles())
+                .flatMap(Stream::of)
+                .anyMatch(replica -> new RestoredState(replica.toPath()).exists());
     }
 
     /** 0 if unknown; such a node is never quarantined. */

@@ -25,12 +25,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt at a move, run by the target group's leader (ADR 0059). Not thread-safe; its methods throw
+ * One attempt at a move, run by the leader of its target or its source (ADR 0059). Not thread-safe; its methods throw
  * {@link MoveException}.
  *
  * <p>Invariant: at most one of the two groups serves the keys, whatever an earlier attempt left and wherever this one
@@ -59,9 +60,6 @@ final class MoveAttempt {
     private static final String REMEDY = "Allow more with --pause-ms, or choose a quieter time";
     private static final String FAILED_OVER = "a group of the move has been failed over";
 
-    /** Memory that must stay free besides the copy, so that no write is rejected and no key evicted because of it. */
-    private static final long FREE_BYTES_MIN = 1 << 20;
-
     /** Each replica of the target holds a round twice while it applies it, encoded and decoded. */
     private static final long ROUND_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
@@ -75,6 +73,7 @@ final class MoveAttempt {
     private final MoveCoordinator moves;
     // When the final round started, during which clients wait.
     private OptionalLong lastRoundNanos = OptionalLong.empty();
+    private BooleanSupplier isLeader = () -> false;
 
     MoveAttempt(MoveRecord move, InternalProposer proposer, MoveCoordinator moves) {
         this.clock = proposer.clock();
@@ -256,7 +255,9 @@ final class MoveAttempt {
     }
 
     /** Copies the keys, switches to the target, and returns the new layout. Call {@link #settle} first. */
-    Layout execute(Replica source, Replica target, NodeRepair repair) throws InterruptedException {
+    Layout execute(Replica source, MoveTarget target, BooleanSupplier leads, NodeRepair repair)
+            throws InterruptedException {
+        isLeader = leads;
         requireLevel(source, target);
         moves.progress("removing leftovers of earlier moves", 0, 0);
         sourceSteps.sweep();
@@ -265,7 +266,7 @@ final class MoveAttempt {
         MoveSourceReplica keys = source.moveSource();
         long total = keys.memoryBytes(move.getDatabase());
         // The size of a prefix is known only as it is copied.
-        requireMemory(target, to.has(move.getSource()) ? 0 : keys.pinnedBytes(move.getDatabase()));
+        target.reserveMemory(to.has(move.getSource()) ? 0 : keys.pinnedBytes(move.getDatabase()));
         long apartMillis = requireClocksAgree(source, target);
         targetSteps.propose(Step.EXPECT, from);
         try (KeyCopier copy =
@@ -316,7 +317,7 @@ final class MoveAttempt {
      * Waits until a majority of the target's voters has the segments of topics whose rows have been copied. They fetch
      * the later ones after the switch, while {@link OldKeys} retains the source's files.
      */
-    private void awaitSegments(MoveSourceReplica keys, Replica target, KeyCopier copy, NodeRepair repair)
+    private void awaitSegments(MoveSourceReplica keys, MoveTarget target, KeyCopier copy, NodeRepair repair)
             throws InterruptedException {
         long roundNanos = clock.nanos();
         while (true) {
@@ -364,29 +365,23 @@ final class MoveAttempt {
     }
 
     /** Throws unless the copy may continue with a batch of this many heap bytes. */
-    private void check(Replica target, long bytes) {
+    private void check(MoveTarget target, long bytes) {
         if (lastRoundNanos.isPresent()) {
             // Clients are waiting now. Unless a large key has just changed, finishing is faster than rolling back.
             if (millisSince(lastRoundNanos.getAsLong()) > move.getPauseMillis()) {
                 throw MoveException.fatal("the keys that changed last took longer to copy than the pause of "
                         + move.getPauseMillis() + " ms. " + REMEDY);
             }
-        } else if (!target.isLeader() || !moves.currentMove().equals(Optional.of(move))) {
+        } else if (!isLeader.getAsBoolean() || !moves.currentMove().equals(Optional.of(move))) {
             throw MoveException.retryable("the move has another leader, or was cancelled");
+        } else {
+            target.refreshIfOld();
         }
-        requireMemory(target, bytes);
+        target.reserveMemory(bytes);
     }
 
     private long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - nanos);
-    }
-
-    private static void requireMemory(Replica target, long bytes) {
-        long targetFreeBytes = target.moveSource().freeBytes();
-        if (targetFreeBytes < bytes + FREE_BYTES_MIN) {
-            throw MoveException.fatal("each node needs memory for a copy of the keys, and has only "
-                    + Math.max(0, targetFreeBytes) + " bytes left: raise limits.maxmemory");
-        }
     }
 
     /**
@@ -407,29 +402,22 @@ final class MoveAttempt {
         }
     }
 
-    /** Refuses a target whose feature level is too low for the commands that the keys' clients may already use. */
-    static void requireLevel(io.meridian.engine.entry.Replica source, io.meridian.engine.entry.Replica target) {
-        int level = source.featureLevel();
-        if (target.featureLevel() < level) {
-            List<String> awaited = target.nodesBelowLevel(level);
-            throw MoveException.retryable("group " + target.group() + " is at feature level " + target.featureLevel()
-                    + ", and "
-                    + source.group() + " at " + level
-                    + (awaited.isEmpty() ? "" : ": to upgrade it is waiting for " + String.join(", ", awaited)));
-        }
+    private static void requireLevel(Replica source, MoveTarget target) {
+        target.requireLevel(source.group(), source.featureLevel());
     }
 
     /**
      * Refuses if the groups' agreed wall clocks differ. Returns how far the target's group time is ahead of its wall
      * clock, minus the same for the source.
      */
-    private static long requireClocksAgree(Replica source, Replica target) {
-        long millis = Math.abs(source.agreedClockMicros() - target.agreedClockMicros()) / 1_000;
+    private static long requireClocksAgree(Replica source, MoveTarget target) {
+        target.refresh();
+        long millis = Math.abs(source.agreedClockMicros() - target.clockMicros()) / 1_000;
         if (millis > CLOCK_OFFSET_MILLIS_MAX) {
             throw MoveException.retryable("the clocks of the two groups differ by " + millis
                     + " ms, which would shift key expiry: see 'admin doctor'");
         }
-        return target.moveSource().aheadMillis() - source.moveSource().aheadMillis();
+        return target.aheadMillis() - source.moveSource().aheadMillis();
     }
 
     /** Copies changed keys in rounds, until a round takes a small enough part of the pause. */
@@ -449,11 +437,11 @@ final class MoveAttempt {
         }
     }
 
-    private Layout switchOver(Replica source, Replica target, KeyCopier copy, Set<String> nodes)
+    private Layout switchOver(Replica source, MoveTarget target, KeyCopier copy, Set<String> nodes)
             throws InterruptedException {
         if (!source.isLive() || source.stalenessMillis() > move.getPauseMillis() + CLOCK_OFFSET_MILLIS_MAX) {
             throw MoveException.retryable(
-                    "the leader of " + move.getTarget() + " is lagging in group " + move.getSource());
+                    "the leader of " + Topology.moverOf(move) + " is lagging in group " + move.getSource());
         }
 
         long startNanos = clock.nanos();
@@ -480,7 +468,7 @@ final class MoveAttempt {
     }
 
     /** Runs the part of the switch during which neither group serves the keys; throws if it takes too long. */
-    private void leaveAndCopyRest(Layout leaving, Replica source, Replica target, KeyCopier copy)
+    private void leaveAndCopyRest(Layout leaving, Replica source, MoveTarget target, KeyCopier copy)
             throws InterruptedException {
         long limitMillis = (long) move.getPauseMillis() + MoveCoordinator.HOLD_GRACE_MILLIS;
         deadline(OptionalLong.of(clock.nanos() + TimeUnit.MILLISECONDS.toNanos(limitMillis)));
@@ -503,7 +491,7 @@ final class MoveAttempt {
             }
             // A key that was seen as expired must not reappear in a group whose clock is slightly behind.
             clock.sleep(Duration.of(
-                    Math.min(leftMicros - target.agreedClockMicros(), CLOCK_OFFSET_MILLIS_MAX * 1_000),
+                    Math.min(leftMicros - target.earliestClockMicros(), CLOCK_OFFSET_MILLIS_MAX * 1_000),
                     ChronoUnit.MICROS));
         } finally {
             deadline(OptionalLong.empty());
@@ -519,7 +507,7 @@ final class MoveAttempt {
      * Makes the source serve the keys again without asking the target, which may be down. That is safe because only the
      * attempt that fenced the source opens the target, and this one has not tried to.
      *
-     * <p>Retries until the source answers or the move ends, even if this node no longer leads the target: no other
+     * <p>Retries until the source answers or the move ends, even if this node no longer leads: no other
      * node knows that the target is still closed.
      */
     private void takeBack(KeyOwnership before, Layout leaving) throws InterruptedException {

@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the current move if this node leads its target, and cleans up after moves in the groups that it leads. Has a
+ * Executes the current move if this node leads {@linkplain Topology#moverOf its group}, and cleans up after moves in the groups that it leads. Has a
  * thread only while it works. Thread-safe.
  */
 public final class Mover implements AutoCloseable {
@@ -168,12 +168,12 @@ public final class Mover implements AutoCloseable {
     }
 
     private static Partition partitionOf(MoveRecord move) {
-        return new Partition(move.getDatabase(), move.getTarget());
+        return new Partition(move.getDatabase(), Topology.moverOf(move));
     }
 
     private Optional<MoveRecord> ownMove() {
         return moves.currentMove()
-                .filter(move -> store.replica(move.getTarget())
+                .filter(move -> store.replica(Topology.moverOf(move))
                         .filter(Replica::isLeader)
                         .isPresent());
     }
@@ -278,7 +278,11 @@ public final class Mover implements AutoCloseable {
                 return Optional.empty();
             }
             try {
-                effective = attempt.execute(replica(move.getSource()), replica(move.getTarget()), store.repair());
+                effective = attempt.execute(
+                        replica(move.getSource()),
+                        targetOf(move),
+                        replica(Topology.moverOf(move))::isLeader,
+                        store.repair());
             } catch (RuntimeException failed) {
                 // Immediately, because clients may be waiting.
                 var _ = attemptAt(move).settle();
@@ -366,6 +370,15 @@ public final class Mover implements AutoCloseable {
             attemptAt(move).requireEverywhere(effective);
         }
         moves.finish(move, effective, hasMoved ? "" : failure);
+    }
+
+    private MoveTarget targetOf(MoveRecord move) {
+        String group = move.getTarget();
+        return new MoveTarget(
+                group,
+                () -> (move.getIsPushed() ? router.leaderOf(group) : Optional.of(moves.self()))
+                        .flatMap(leader -> moves.statusOf(group, leader)),
+                clock);
     }
 
     private MoveAttempt attemptAt(MoveRecord move) {

@@ -19,7 +19,7 @@ public record Allocator(OnDemandGroups groups, GroupLoads loads, RecordStore sto
     public GroupId allocate(DatabaseRecord draft) {
         GroupSpec spec = GroupSpec.of(draft.getPlacement(), draft.getUuid());
         try {
-            return groups.obtain(spec, loads::of);
+            return groups.obtain(spec, loads::rankOf);
         } catch (RefusedException refused) {
             throw Kind.CONFLICT.error("nothing was created: " + refused.getMessage());
         } catch (TimeoutException unavailable) {

@@ -14,11 +14,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the databases of each group, in any state, without visiting those that have never moved. Thread-safe. */
 public final class GroupLoads {
+    /** More than a cluster can have. */
+    private static final int DATABASES_MAX = 1 << 20;
+
     private final Supplier<Topology> topology;
+    private final ToIntFunction<GroupId> pressure;
     // All of these are guarded by the monitor.
     private final Map<Integer, String> firstGroups = new HashMap<>();
     private final Map<String, Integer> countByFirstGroup = new HashMap<>();
@@ -26,7 +31,10 @@ public final class GroupLoads {
     private final Map<String, Integer> corrections = new HashMap<>();
     private @Nullable Topology corrected;
 
-    public GroupLoads(Catalog catalog, DatabaseRecords records, Supplier<Topology> topology) {
+    /** @param pressure how full or busy a group and its nodes are, from 0 to 100 */
+    public GroupLoads(
+            Catalog catalog, DatabaseRecords records, Supplier<Topology> topology, ToIntFunction<GroupId> pressure) {
+        this.pressure = pressure;
         this.topology = topology;
         Set<Integer> configured = new HashSet<>();
         for (Database database : catalog.configured()) {
@@ -60,6 +68,11 @@ public final class GroupLoads {
         if (corrected != null && corrected.movedDatabases().contains(id)) {
             corrected = null;
         }
+    }
+
+    /** The lowest is best for another database: the least pressure, and then the fewest databases. */
+    int rankOf(GroupId group) {
+        return pressure.applyAsInt(group) * DATABASES_MAX + of(group);
     }
 
     /** The number of databases that have keys in a group, according to this node's records and topology. */

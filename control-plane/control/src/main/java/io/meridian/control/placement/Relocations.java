@@ -216,7 +216,7 @@ final class Relocations {
             if (Locations.keepsItsGroup(next.wanted(), next.group())) {
                 changes.place(database, next.group(), next.wanted());
             } else {
-                changes.move(database, next.prefix(), next.group(), groups.obtain(next.wanted(), loads::of));
+                changes.move(database, next.prefix(), next.group(), groups.obtain(next.wanted(), loads::rankOf));
             }
             started = database.id();
         }

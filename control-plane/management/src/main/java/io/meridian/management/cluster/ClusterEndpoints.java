@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.cluster;
 
+import io.meridian.control.capacity.Rebalancer;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.controller.ChangeProgress;
 import io.meridian.control.doctor.ClusterPoller;
@@ -35,13 +36,16 @@ public final class ClusterEndpoints {
     private final Catalog catalog;
     private final DatabaseRecords records;
     private final Locations locations;
+    private final Rebalancer rebalancer;
 
     public ClusterEndpoints(
             ClusterPoller poller,
             ChangeProgress changes,
             Catalog catalog,
             DatabaseRecords records,
-            Locations locations) {
+            Locations locations,
+            Rebalancer rebalancer) {
+        this.rebalancer = rebalancer;
         this.poller = poller;
         this.changes = changes;
         this.catalog = catalog;
@@ -59,6 +63,8 @@ public final class ClusterEndpoints {
                         .returns(
                                 ClusterMoves.class,
                                 _ -> ClusterMoves.of(changes.progress(), catalog, records, locations)),
+                route("getClusterCapacity", "capacity", "Shows the nodes' utilization, and the rebalancer's plan.")
+                        .returns(ClusterCapacity.class, _ -> ClusterCapacity.of(rebalancer.preview())),
                 route("getClusterAudit", "audit", "Merges the latest lines of the nodes' audit logs. Role admin only.")
                         .query("kind", "order (an admin operation or API change), command or login; all by default.")
                         .query(

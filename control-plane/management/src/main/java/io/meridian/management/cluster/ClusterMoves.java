@@ -47,7 +47,7 @@ record ClusterMoves(
             @Doc("The group that the keys leave.") String source,
             String target,
 
-            @Doc("Whether it carries out a placement, rather than an operator's command.")
+            @Doc("Whether the cluster began it, for a placement or to rebalance, rather than an operator.")
             boolean automatic,
 
             boolean cancelled,

@@ -34,6 +34,7 @@ final class DatabaseEdit {
     private final DatabaseRecord.Builder record;
     private final PlacementRecord promised;
     private final String formerPlan;
+    private final long formerBytes;
     private final PlacementRecord.Builder placement;
     private final LimitsRecord defaults;
     private final Principal caller;
@@ -56,6 +57,7 @@ final class DatabaseEdit {
         this.defaults = defaults;
         this.promised = promised;
         this.formerPlan = before.getPlan();
+        this.formerBytes = before.getLimits().getMemoryBytes();
         this.placement = promised.toBuilder();
         this.record = before.toBuilder();
         this.caller = caller;
@@ -65,6 +67,7 @@ final class DatabaseEdit {
     /** The record of a new database. */
     DatabaseRecord draft() {
         requireSurvivalInPlan();
+        requireCapacity();
         return record.setPlacement(placement).build();
     }
 
@@ -72,12 +75,38 @@ final class DatabaseEdit {
     DatabaseRecord result(Locations locations) {
         if (placement.build().equals(promised)) {
             requireSurvivalInPlan();
+            requireCapacity();
             return record.build();
         }
         if (!placement.getHome().equals(promised.getHome())) {
             record.setRelocation(DatabaseRecord.Relocation.NEW_HOME);
         }
         return locations.withReadRegions(draft(), placement.getReadRegionsList());
+    }
+
+    private static Stream<String> regionsOf(PlacementRecord of) {
+        return Stream.concat(Stream.of(of.getHome()), of.getReadRegionsList().stream());
+    }
+
+    /** The largest memory limit in a region. What was promised there may be kept. */
+    private long bytesMax(Plan plan, String region) {
+        return Math.max(options.bytesMax(plan, region), regionsOf(promised).anyMatch(region::equals) ? formerBytes : 0);
+    }
+
+    /** Only an operator may promise more than the hardware holds. */
+    private void requireCapacity() {
+        Plan plan = options.plans().find(record.getPlan()).orElse(null);
+        if (plan == null || caller.isOperator()) {
+            return;
+        }
+        long bytes = record.getLimits().getMemoryBytes();
+        for (String region : regionsOf(placement.build()).toList()) {
+            if (bytes > bytesMax(plan, region)) {
+                throw ApiErrors.forbidden(
+                        "region " + region + " can hold a database of " + bytesMax(plan, region) + " bytes, not of "
+                                + bytes + ": choose a smaller plan or 'limits.memory_bytes', or ask an operator");
+            }
+        }
     }
 
     /** What an operator has granted may be kept, but not taken to another plan. */
@@ -206,7 +235,7 @@ final class DatabaseEdit {
         changed.add("read regions " + placement.getReadRegionsList());
     }
 
-    /** Replaces all limits by the plan's. */
+    /** Replaces all limits by the plan's. Must follow the regions. */
     DatabaseEdit plan(@Nullable String name) {
         if (name != null) {
             List<Plan> offered = options.plansFor(caller);
@@ -218,7 +247,13 @@ final class DatabaseEdit {
                                     : "the plan's name is malformed")
                             + "; the plans are "
                             + offered.stream().map(Plan::name).collect(Collectors.joining(", "))));
-            record.setPlan(plan.name()).setLimits(plan.limits());
+            record.setPlan(plan.name())
+                    .setLimits(options.limitsOf(
+                            plan,
+                            regionsOf(placement.build())
+                                    .mapToLong(region -> bytesMax(plan, region))
+                                    .min()
+                                    .orElseThrow()));
             changed.add("plan " + plan.name());
         }
         return this;

@@ -13,6 +13,9 @@ public interface DatabaseStates {
     /** The limits of a database that has none of its own. */
     LimitsRecord defaultLimits(DatabaseRecord record);
 
+    /** The limit that applies to its keys and values, as {@code INFO} reports it. */
+    long memoryBytesMax(DatabaseRecord record);
+
     /** How many nodes have a replica of its main group. */
     int replicas(DatabaseRecord record);
 

@@ -145,6 +145,7 @@ public final class DatabaseViews {
         Addresses.Endpoints at = addresses.of(record.getName(), placement, call.request());
         LimitsRecord limits = states.defaultLimits(record).toBuilder()
                 .mergeFrom(record.getLimits())
+                .setMemoryBytes(states.memoryBytesMax(record))
                 .build();
         String linearizable = Consistency.LINEARIZABLE.text();
         // A read-only token may be public, and the owner and the allow-list are not.

@@ -6,10 +6,13 @@ import io.meridian.management.api.Endpoint;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Doc;
 import io.meridian.management.plan.DatabaseLimits;
+import io.meridian.management.plan.Plan;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.RoundTrips;
+import io.meridian.proto.LimitsRecord;
 import io.netty.handler.codec.http.HttpMethod;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,6 +53,7 @@ public final class OptionEndpoints {
                         .returnsList(RegionOption.class, _ -> regions()),
                 Endpoint.named("listPlans", "Lists the plans that the caller may choose.", Permission.VIEW_ACCOUNT)
                         .at(HttpMethod.GET, "/v2/redis/plans")
+                        .query("region", "Only those that this region can hold; by default those that any can.")
                         .returnsList(PlanOption.class, this::plans));
     }
 
@@ -75,12 +79,24 @@ public final class OptionEndpoints {
     }
 
     private List<PlanOption> plans(ApiCall call) {
-        return options.plansFor(call.principal()).stream()
-                .map(plan -> new PlanOption(
+        List<String> regions = call.query("region")
+                .map(word -> List.of(options.regions().require(word)))
+                .orElseGet(options.regions()::regions);
+        List<PlanOption> offered = new ArrayList<>();
+        for (Plan plan : options.plansFor(call.principal())) {
+            long bytesMax = regions.stream()
+                    .mapToLong(region -> options.bytesMax(plan, region))
+                    .max()
+                    .orElseThrow();
+            LimitsRecord limits = options.limitsOf(plan, bytesMax);
+            if (limits.getMemoryBytes() <= bytesMax) {
+                offered.add(new PlanOption(
                         plan.name(),
-                        DatabaseLimits.of(plan.limits()),
+                        DatabaseLimits.of(limits),
                         plan.survivalMax().word(),
-                        plan.name().equals(options.plans().defaultName())))
-                .toList();
+                        plan.name().equals(options.plans().defaultName())));
+            }
+        }
+        return offered;
     }
 }

@@ -42,6 +42,9 @@ public record SettingType<T>(String expected, Function<String, T> parser, boolea
     public static final SettingType<String> KEY_PREFIX =
             of("a key prefix like meridian or teams/shop/", SettingType::parseKeyPrefix);
     public static final SettingType<Boolean> BOOLEAN = of("true or false", SettingType::parseBoolean);
+    public static final SettingType<Double> FACTOR = of(
+            "a number from 1 to 999999, like 1.5",
+            text -> Double.valueOf(accept(text.matches("[1-9][0-9]{0,5}(\\.[0-9]{1,6})?"), text)));
     public static final SettingType<Path> PATH = of("a path", SettingType::parsePath);
     public static final SettingType<HostPort> LISTEN_ADDRESS =
             of("an address to listen on, like 0.0.0.0:6379, 127.0.0.1:6379 or [::]:6379", HostPort::parse);
