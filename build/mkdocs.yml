@@ -64,6 +64,7 @@ nav:
       - docs/operations.md
       - docs/operations/security.md
       - docs/operations/monitoring.md
+      - docs/operations/capacity.md
       - docs/operations/members.md
       - docs/operations/moves.md
       - docs/operations/backup.md

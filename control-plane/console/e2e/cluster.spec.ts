@@ -32,6 +32,13 @@ test("the overview shows a group's replicas, and keeps them while the node is ou
   await expect(picture(page)).toHaveAccessibleName(/Its leader is eu-west-\d/);
 });
 
+test("the capacity view shows each node's utilization, and the rebalancer's plan", async ({ page }) => {
+  await open(page, "/cluster/capacity", OPERATOR_TOKEN);
+  await expect(page.getByRole("row", { name: /us-east-2/ })).toContainText(/\d%/);
+  await expect(page.getByText(/No step would improve the balance|It waits, because/)).toBeVisible();
+  await screenshots(page, "cluster-capacity");
+});
+
 test("the overview lists an edge node, and its name stays text @long", async ({ page, database }) => {
   const name = `<b>${database.name}</b>`;
   const socket = connect(database.record.port, database.record.endpoint);

@@ -79,7 +79,7 @@ function MoveCard({ move }: { move: Move }): ReactNode {
         <Link href={groupRoute(move.target)}>{move.target}</Link>.{" "}
         {move.step === "" ? (
           <>
-            Waiting for the target’s leader. If this lasts, <Link href={routes.doctor}>run the doctor</Link>.
+            Waiting for the groups’ leaders. If this lasts, <Link href={routes.doctor}>run the doctor</Link>.
           </>
         ) : (
           messageOf(move.step)

@@ -5,6 +5,7 @@ export const routes = {
   overview: paths.cluster,
   groups: `${paths.cluster}/groups`,
   doctor: `${paths.cluster}/doctor`,
+  capacity: `${paths.cluster}/capacity`,
   moves: `${paths.cluster}/moves`,
   audit: `${paths.cluster}/audit`,
   accountAudit: `${paths.cluster}/audit/accounts`,

@@ -45,6 +45,13 @@ export const LIMITS: readonly Limit[] = [
     zero: "Never",
     unset: NODE_DEFAULT,
   },
+  {
+    field: "cold_values",
+    label: "Cold values on disk (1 for on)",
+    format: () => "On",
+    zero: "Off",
+    unset: "If larger than a node",
+  },
 ];
 
 export function describeLimit(limit: Limit, value: number | undefined): string {

@@ -6,6 +6,7 @@ import io.meridian.bench.compare.CompareCommand;
 import io.meridian.bench.edge.EdgeCommand;
 import io.meridian.bench.geo.GeoCommand;
 import io.meridian.bench.groups.GroupsCommand;
+import io.meridian.bench.growth.GrowthCommand;
 import io.meridian.bench.jmh.JmhCommand;
 import io.meridian.bench.queue.QueueCommand;
 import io.meridian.bench.scale.HugeCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Spec;
             HugeCommand.class,
             RestartCommand.class,
             ColdCommand.class,
+            GrowthCommand.class,
             WaitingCommand.class,
             TenantsCommand.class,
             QueueCommand.class,
@@ -70,6 +72,6 @@ public final class BenchMain implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "missing command: compare, geo, survival, groups, scale, huge, restart, waiting, tenants, queue, "
-                        + "topics, edge or jmh");
+                        + "topics, edge, cold, growth or jmh");
     }
 }

@@ -44,14 +44,18 @@ public record ClusterPlan(List<String> regions, int nodesPerRegion, int groups, 
         return with("kafka:\n  managed-disk-bytes-max: 4GiB");
     }
 
-    /** Most tests name the groups of their databases, so none leaves the metadata group unless the plan says so. */
+    /**
+     * Most tests name their databases' groups and nodes, so nothing moves by itself. Nor do plans depend on the disk.
+     */
     String settingsWithDefaults() {
-        if (settings.contains("spread-metadata") || regions.size() < 3) {
-            return settings;
-        }
-        return settings.contains("placement: {")
-                ? settings.replace("placement: {", "placement: {spread-metadata: false, ")
-                : "placement: {spread-metadata: false}\n" + settings;
+        return unlessSet("spread-metadata", "false")
+                + unlessSet("rebalance", "false")
+                + unlessSet("overcommit", "999999")
+                + settings;
+    }
+
+    private String unlessSet(String name, String value) {
+        return settings.contains(name + ":") ? "" : "placement." + name + ": " + value + "\n";
     }
 
     boolean hasKafka() {

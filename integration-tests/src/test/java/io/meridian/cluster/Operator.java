@@ -18,15 +18,21 @@ import java.util.concurrent.locks.LockSupport;
 public final class Operator implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final LocalCluster cluster;
+    private final String token;
 
     public Operator(LocalCluster cluster) {
+        this(cluster, "none");
+    }
+
+    public Operator(LocalCluster cluster, String token) {
+        this.token = token;
         this.cluster = cluster;
     }
 
     /** Posts an operation once, such as {@code promote?name=us-4}. */
     public HttpResponse<String> post(String node, String operation) {
         return send(HttpRequest.newBuilder(URI.create(cluster.adminUrl(node) + "/" + operation))
-                .header("Authorization", "Bearer none")
+                .header("Authorization", "Bearer " + token)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build());
     }

@@ -390,7 +390,8 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     public MoveTargetStatus moveTarget() {
         return MoveTargetStatus.newBuilder()
                 .setFeatureLevel(featureLevel())
-                .addAllAwaitedNodes(nodesBelowLevel(featureLevel() + 1))
+                .addAllAwaitedNodes(nodesBelowLevel(
+                        Math.min(featureLevel() + 1, context.commands().levels().highest())))
                 .setFreeBytes(evictions.freeBytes())
                 .setAgreedClockMicros(agreedClockMicros())
                 .setAheadMillis(state.aheadMillis())

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -132,7 +133,7 @@ public final class MeridianRegion implements AutoCloseable {
         this.launcher = launcher;
         this.folder = folder;
         this.environment = new HashMap<>(javaOpts.isEmpty() ? Map.of() : Map.of("MERIDIAN_JAVA_OPTS", javaOpts));
-        this.nodes = nodes;
+        this.nodes = new CopyOnWriteArrayList<>(nodes);
         this.network = network;
     }
 
@@ -232,7 +233,7 @@ public final class MeridianRegion implements AutoCloseable {
                         (_, _, port) -> port,
                         groups,
                         "",
-                        _ -> ""),
+                        _ -> "placement.rebalance: false\n"),
                 false);
     }
 
@@ -309,13 +310,7 @@ public final class MeridianRegion implements AutoCloseable {
         List<Node> nodes = region.nodes;
         try {
             for (Node node : nodes) {
-                Files.writeString(
-                        region.configuration(node),
-                        region.yaml(node)
-                                + region.extraDatabases()
-                                + region.settings.apply(node)
-                                + (region.management.isEmpty() ? "" : "management: " + region.management + "\n")
-                                + (region.voters().size() == 1 ? LONG_REQUEST_TIMEOUT : ""));
+                region.configure(node);
             }
             if (hasCertificates) {
                 region.createCertificates();
@@ -332,6 +327,38 @@ public final class MeridianRegion implements AutoCloseable {
             region.close();
             throw e;
         }
+    }
+
+    /** Starts further nodes of the home region, and returns once the cluster has added all. */
+    public void addNodes(int count) throws IOException, InterruptedException {
+        int first = nodesOf(HOME).size() + 1;
+        List<Node> added = IntStream.range(first, first + count)
+                .mapToObj(number -> new Node(HOME, number))
+                .toList();
+        nodes.addAll(added);
+        for (Node node : added) {
+            configure(node);
+            launch(node);
+        }
+        for (Node node : added) {
+            Http.runToCompletion(
+                    nodes.getFirst().admin,
+                    "add-node?run=%s&name=%s&region=%s&peer=127.0.0.1:%d"
+                            .formatted(node.name, node.name, HOME, node.peer));
+        }
+        for (Node node : added) {
+            awaitReady(node);
+        }
+    }
+
+    private void configure(Node node) throws IOException {
+        Files.writeString(
+                configuration(node),
+                yaml(node)
+                        + extraDatabases()
+                        + settings.apply(node)
+                        + (management.isEmpty() ? "" : "management: " + management + "\n")
+                        + (voters().size() == 1 ? LONG_REQUEST_TIMEOUT : ""));
     }
 
     private Path configuration(Node node) {
@@ -370,10 +397,12 @@ public final class MeridianRegion implements AutoCloseable {
 
     /** Each database's id places it in its own group. */
     private String extraDatabases() {
-        return IntStream.range(1, groups)
-                .mapToObj(group -> "  in-%d: {id: %d, home: %s, users: {default: {token: %s}}}\n"
-                        .formatted(group, group, HOME, token(group)))
-                .collect(Collectors.joining());
+        return IntStream.range(1, groups).mapToObj(MeridianRegion::databaseLine).collect(Collectors.joining());
+    }
+
+    /** Declares the database of {@link Node#target(int)}; such lines must come first in the settings. */
+    public static String databaseLine(int id) {
+        return "  in-%d: {id: %d, home: %s, users: {default: {token: %s}}}\n".formatted(id, id, HOME, token(id));
     }
 
     /** Creates certificates for all nodes and adds them to the configuration files. */

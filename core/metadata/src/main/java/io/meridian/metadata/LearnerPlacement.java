@@ -55,8 +55,8 @@ final class LearnerPlacement {
     }
 
     /**
-     * While the rebalancer is on, limits the replicas in each region that has outgrown three nodes, unless an operator has
-     * chosen a limit. Existing learners are named, so that they stay until the next change.
+     * While the rebalancer is on, limits the replicas in each region that has outgrown three nodes, unless an operator
+     * has chosen a limit. Existing learners are named, so that they stay until the next change.
      */
     static void limitByDefault(Topology before, TopologyRecord.Builder next) {
         if (!next.getRebalancing().getIsOn()) {

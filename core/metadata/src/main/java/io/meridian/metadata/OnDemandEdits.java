@@ -182,7 +182,10 @@ public final class OnDemandEdits {
                 + " placement.groups-max";
     }
 
-    /** Whether another group may be added on demand. Unrestricted ones do not count: a region needs at most two. Nor do the rebalancer's further groups of one kind. */
+    /**
+     * Whether another group may be added on demand. Unrestricted ones do not count: a region needs at most two. Nor do
+     * the rebalancer's further groups of one kind.
+     */
     public static boolean hasRoom(Topology now, int groupsMax) {
         return now.groups().stream()
                         .filter(group -> group.tenancy().getIsOnDemand() && group.isRestricted())

@@ -328,8 +328,8 @@ public final class TopologyEdit {
     }
 
     /**
-     * Gives each group as many replicas as its regions' limits say. Unless the group is pinned, that includes voters beyond
-     * three.
+     * Gives each group as many replicas as its regions' limits say. Unless the group is pinned, that includes voters
+     * beyond three.
      *
      * @param favoured the voters to keep if possible
      */

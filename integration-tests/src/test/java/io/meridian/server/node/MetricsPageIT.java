@@ -68,7 +68,7 @@ final class MetricsPageIT {
             new Section("Clients and commands", "connect|blocked|max_clients|commands|errors|net_|time_", ""),
             new Section("Memory and keys", "memory|sleep|cold|keyspace|expired|evicted", ""),
             new Section("Groups and replicas", "group|server", ""),
-            new Section("Node, disk and network", "node|disk|network|wan|topology|certificate", ""),
+            new Section("Node, disk and network", "node|disk|network|wan|topology|capacity|rebalancer|certificate", ""),
             new Section("Backups", "backup", "These exist only if backups are configured."),
             new Section(
                     "Queue",

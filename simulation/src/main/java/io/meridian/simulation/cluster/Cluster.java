@@ -12,6 +12,7 @@ import io.meridian.simulation.disk.BackupTarget;
 import io.meridian.simulation.disk.Disks;
 import io.meridian.simulation.network.Host;
 import io.meridian.simulation.network.Network;
+import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.Shape;
 import io.meridian.simulation.runtime.Scheduler;
 import io.meridian.store.Replica;
@@ -56,13 +57,13 @@ public final class Cluster {
         ONLY_ITSELF
     }
 
-    public Cluster(Scheduler scheduler, Network network, Disks disks, Timeline timeline, Shape shape) {
+    public Cluster(Scheduler scheduler, Network network, Disks disks, Timeline timeline, Plan plan) {
         this.scheduler = scheduler;
         this.network = network;
         this.disks = disks;
         this.timeline = timeline;
-        this.shape = shape;
-        this.configuration = new Configuration(shape, disks.backupTarget().folder());
+        this.shape = plan.shape();
+        this.configuration = new Configuration(plan, disks.backupTarget().folder());
         this.harnessHost = network.addHost(scheduler.harness().name(), "");
         for (int i = 0; i < shape.nodes().size(); i++) {
             for (int n = 0; n < shape.nodes().get(i); n++) {

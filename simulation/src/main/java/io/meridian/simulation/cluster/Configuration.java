@@ -4,6 +4,8 @@ package io.meridian.simulation.cluster;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.simulation.plan.Action;
+import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.Shape;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -18,9 +20,13 @@ public final class Configuration {
 
     private final Shape shape;
     private final Path backups;
+    private final String rebalancer;
 
-    Configuration(Shape shape, Path backups) {
-        this.shape = shape;
+    Configuration(Plan plan, Path backups) {
+        this.shape = plan.shape();
+        this.rebalancer = plan.has(Action.REBALANCE)
+                ? ", rebalance: false, rebalance-interval: 1s, replace-after: 3s, group-writes-per-second: 1"
+                : "";
         this.backups = backups;
     }
 
@@ -42,7 +48,7 @@ public final class Configuration {
             threads: {event-loops: 1, transport: nio}
             raft: {snapshot-interval: %ds, retained-log-bytes: %s}
             backup: {folder: %s, archive-interval: 1s}
-            placement: {empty-group-timeout: 5s, spread-metadata: %s}
+            placement: {empty-group-timeout: 5s, spread-metadata: %s%s}
             queue: {destinations: {allow: 10.0.0.0/8}}
             management:
               token-key: simulation-0123456789-0123456789-0123456789
@@ -64,6 +70,7 @@ public final class Configuration {
                         shape.retainsLog() ? "1GiB" : "0",
                         backups,
                         shape.spread() != Shape.Spread.NONE,
+                        rebalancer,
                         API_KEY,
                         DATABASE,
                         shape.regions().getFirst(),

@@ -86,6 +86,17 @@ public final class Recovery {
         }
     }
 
+    /** Lets the checks see a cluster in which nothing moves. */
+    public void stopRebalancing() {
+        if (!scheduler.await(
+                () -> admin.run(cluster.anyServing(), "rebalance off", COMMAND_TIMEOUT)
+                        .isDone(),
+                TIMEOUT)) {
+            throw Invariant.LIVENESS.violated("the rebalancer cannot be turned off");
+        }
+        awaitHealth();
+    }
+
     private List<Machine> running() {
         return cluster.machines().stream()
                 .filter(machine -> machine.isEnabled() && !machine.isHeld() && cluster.isMember(machine))

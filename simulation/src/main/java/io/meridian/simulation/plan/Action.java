@@ -18,6 +18,8 @@ public enum Action {
     RELOCATE(Kind.OPERATION),
     /** Makes a managed database survive a region if it does not, and otherwise only a node. */
     CHANGE_SURVIVAL(Kind.OPERATION),
+    /** Turns the rebalancer on. Its plan begins with spare nodes, and with thresholds that every database exceeds. */
+    REBALANCE(Kind.OPERATION),
     /** Loses the target's region, fails it over, and brings it back. */
     FAILOVER(Kind.OPERATION),
     REPLAY(Kind.OPERATION),

@@ -37,10 +37,16 @@ public final class RandomPlans {
             Action.FAILOVER,
             Action.RESTORE_CLUSTER);
 
-    private static final Set<Action> MOVES =
-            EnumSet.of(Action.MOVE, Action.PLACE_PREFIX, Action.CANCEL_MOVE, Action.RELOCATE, Action.CHANGE_SURVIVAL);
+    private static final Set<Action> MOVES = EnumSet.of(
+            Action.MOVE,
+            Action.PLACE_PREFIX,
+            Action.CANCEL_MOVE,
+            Action.RELOCATE,
+            Action.CHANGE_SURVIVAL,
+            Action.REBALANCE);
 
     private static final Set<Action> ON_MANAGED = EnumSet.of(
+            Action.REBALANCE,
             Action.RELOCATE,
             Action.CHANGE_SURVIVAL,
             Action.BACK_UP_DATABASE,
@@ -50,6 +56,7 @@ public final class RandomPlans {
 
     /** The actions whose effects span groups or replicas, or that a failover must not undo. */
     private static final List<Action> INTERRUPTED = List.of(
+            Action.REBALANCE,
             Action.MOVE,
             Action.MOVE,
             Action.PLACE_PREFIX,
@@ -125,6 +132,7 @@ public final class RandomPlans {
             case 1, 9 -> plans.drawFailoverOfMove();
             case 3 -> plans.drawRestoreOfMove();
             case 5, 13 -> plans.drawSplitBrain();
+            case 15 -> Math.floorMod(seed, 32) == 15 ? plans.drawRebalancing() : plans.draw();
             default -> plans.draw();
         };
     }
@@ -192,6 +200,22 @@ public final class RandomPlans {
         return planOf(actions());
     }
 
+    /** The rebalancer, a node that fails in one of its steps for long enough to be replaced, and one more step. */
+    private Plan drawRebalancing() {
+        database = 1;
+        steps.add(step(Trigger.IDLE, upTo(1_000), Action.REBALANCE));
+        Action fault = oneOf(List.of(Action.POWER_LOSS, Action.POWER_LOSS, Action.CRASH, Action.NODE_PARTITION));
+        Trigger state = random.nextBoolean() ? Trigger.TOPOLOGY_CHANGED : oneOf(MOVE_STATES);
+        steps.add(step(state, upTo(200), fault)
+                .at(oneOf(List.of(Target.TRIGGER, Target.DATABASE_LEADER)))
+                .lasting(random.nextInt(2_000, 25_000)));
+        steps.add(step(
+                Trigger.TOPOLOGY_CHANGED,
+                upTo(3_000),
+                oneOf(random.nextBoolean() ? Action.faults() : List.of(Action.FAILOVER, Action.DELETE, Action.MOVE))));
+        return planOf(actions(), shapeOf(oneOf(List.of(List.of(3, 1), List.of(3, 3)))));
+    }
+
     /** A failover, operations in the region that it loses, and one more once the survivors have taken over. */
     private Plan drawSplitBrain() {
         List<Action> all = Stream.generate(() -> oneOf(DIVERGING)).limit(3).toList();
@@ -231,8 +255,8 @@ public final class RandomPlans {
     }
 
     private void beginMove(List<Action> later) {
-        Action move = oneOf(List.of(Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE));
-        database = move == Action.RELOCATE ? 1 : random.nextInt(2);
+        Action move = oneOf(List.of(Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE, Action.REBALANCE));
+        database = ON_MANAGED.contains(move) ? 1 : random.nextInt(2);
         prepareFor(later);
         steps.add(step(Trigger.IDLE, upTo(1_000), move));
     }

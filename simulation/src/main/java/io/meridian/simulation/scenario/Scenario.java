@@ -83,8 +83,7 @@ final class Scenario {
                 plan.has(Action.POWER_LOSS) || plan.has(Action.FAILOVER) || plan.has(Action.REGION_OUTAGE);
         try (Disks disks = new Disks(scheduler, folder, mayLosePower, signals::fire);
                 Timeline timeline = new Timeline(scheduler)) {
-            Scenario scenario =
-                    new Scenario(plan, new Cluster(scheduler, network, disks, timeline, plan.shape()), signals);
+            Scenario scenario = new Scenario(plan, new Cluster(scheduler, network, disks, timeline, plan), signals);
             Thread.setDefaultUncaughtExceptionHandler(scenario::threadDied);
             Hooks.install(new Hooks.Handlers(
                     new ThreadHooks(scheduler), disks, MemorySelectorProvider.on(network), scenario.replicas));
@@ -139,6 +138,9 @@ final class Scenario {
 
         timeline.add("the steps have ended");
         recovery.awaitHealth();
+        if (plan.has(Action.REBALANCE)) {
+            recovery.stopRebalancing();
+        }
         LostWrites lostWrites = LostWrites.NONE;
         if (history.hasFailover()) {
             // Before the replay, which repeats a lost revocation.

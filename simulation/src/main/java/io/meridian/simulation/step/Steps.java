@@ -123,6 +123,13 @@ public final class Steps {
                         Duration.ofSeconds(60))) {
             throw Invariant.LIVENESS.violated("a new cluster does not spread its metadata group");
         }
+        if (plan.has(Action.REBALANCE)) {
+            // A database that is alone in its group does not move.
+            if (!plan.has(Action.CREATE)) {
+                var _ = owner.create(cluster.anyServing(), databases.get(2), placement);
+            }
+            topology.addSpareNodes(database, 1 + Math.floorMod(plan.placement(), 3));
+        }
         if (plan.has(Action.REVOKE_USER)) {
             databases.stream().filter(Database::exists).forEach(owner::addUser);
         }
@@ -238,6 +245,7 @@ public final class Steps {
             case PLACE_PREFIX -> topology.placePrefix(attempt);
             case CANCEL_MOVE -> topology.cancelMove(attempt);
             case CHANGE_MEMBERS -> topology.changeMembers(attempt);
+            case REBALANCE -> topology.rebalance(attempt);
             case SWITCHOVER -> topology.switchOver(attempt);
             case CHANGE_SURVIVAL -> managed.changeSurvival(attempt);
             case RELOCATE -> managed.relocate(attempt);

@@ -3,10 +3,12 @@ package io.meridian.simulation.step;
 
 import io.meridian.metadata.Group;
 import io.meridian.metadata.Topology;
+import io.meridian.metadata.VoteBalancer;
 import io.meridian.simulation.check.Activities;
 import io.meridian.simulation.check.Activities.Effect;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.cluster.Signals;
 import io.meridian.simulation.operator.Admin;
@@ -22,6 +24,9 @@ import java.util.stream.Stream;
 final class TopologySteps {
     /** After this, the operator interrupts the command, and the change continues by itself. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    /** Enough for a few steps of the rebalancer. */
+    private static final long REBALANCING_MILLIS = 10_000;
 
     private final Cluster cluster;
     private final Admin admin;
@@ -93,6 +98,37 @@ final class TopologySteps {
                                 .filter(region -> !region.equals(group.home().name())))
                         .map(region -> run(attempt, "switchover group=" + group.id() + " to=" + region)))
                 .orElse(Effect.NONE);
+    }
+
+    /** Adds nodes that a database's home does not need, up to as many as it has. */
+    void addSpareNodes(Database database, int countMax) {
+        String region = cluster.groupOf(database)
+                .map(group -> group.home().name())
+                .orElse(cluster.regions().getFirst());
+        int size = cluster.machinesOf(region).size();
+        if (size < VoteBalancer.DEFAULT_VOTERS) {
+            require("limit-replicas count=" + size + " region=" + region);
+        }
+        for (int i = 0; i < Math.min(size, countMax); i++) {
+            Machine added = cluster.addMachine(region);
+            added.enable();
+            require("add-node name=" + added + " region=" + region + " peer=" + added.peerAddress());
+        }
+    }
+
+    private void require(String command) {
+        if (!cluster.scheduler()
+                .await(() -> admin.run(cluster.anyServing(), command, PATIENCE).isDone(), Duration.ofMinutes(1))) {
+            throw Invariant.LIVENESS.violated("a new cluster cannot " + command);
+        }
+    }
+
+    Effect rebalance(Attempt attempt) {
+        Effect effect = run(attempt, "rebalance");
+        if (effect == Effect.DONE) {
+            cluster.scheduler().sleep(REBALANCING_MILLIS);
+        }
+        return effect;
     }
 
     Effect changeMembers(Attempt attempt) {

@@ -24,10 +24,15 @@ record Balancer(ClusterModel model, CapacitySettings settings, Predicate<Step> i
     /** A group is added only if that gains twice as much as any other step. */
     private static final double NEW_GROUP_DISCOUNT = 0.5;
 
+    /** A move after which its target must be relieved comes last. */
+    private static final double OVERFILL_DISCOUNT = 0.01;
+
     /** What is less than this part of a node's fair share is not worth moving. */
     private static final double NEGLIGIBLE = 0.02;
 
-    /** These are parts of a saturated group's load: that of a database which gets its own group, and a target's at most. */
+    /**
+     * These are parts of a saturated group's load: that of a database which gets its own group, and a target's at most.
+     */
     private static final double VERY_BUSY = 0.5;
 
     private static final double TARGET_LOAD_MAX = 0.8;
@@ -108,11 +113,18 @@ record Balancer(ClusterModel model, CapacitySettings settings, Predicate<Step> i
                         if (added <= COST_RATIO_MAX * removed) {
                             options.add(new Option(
                                     move(tenant, source, target, reason),
-                                    (removed - added) * (model.has(target) ? 1 : NEW_GROUP_DISCOUNT)));
+                                    (removed - added) * discountOf(tenant, source, target)));
                         }
                     });
         }
         return options.stream();
+    }
+
+    private double discountOf(Tenant tenant, GroupModel source, GroupModel target) {
+        boolean overfills = only(target, source)
+                .anyMatch(node ->
+                        node.used.plus(tenant.demand()).over(node.fair()).max() > HOT);
+        return (model.has(target) ? 1 : NEW_GROUP_DISCOUNT) * (overfills ? OVERFILL_DISCOUNT : 1);
     }
 
     private static Stream<NodeModel> only(GroupModel group, GroupModel without) {
@@ -202,7 +214,9 @@ record Balancer(ClusterModel model, CapacitySettings settings, Predicate<Step> i
                 .findFirst();
     }
 
-    /** Balances the numbers of replicas, and with them the leaders, as far as no node gets enough load to be relieved. */
+    /**
+     * Balances the numbers of replicas, and with them the leaders, as far as no node gets enough load to be relieved.
+     */
     private Optional<Step> spreadReplicas() {
         return best(model.groups()
                 .flatMap(group -> group.nodes.stream()

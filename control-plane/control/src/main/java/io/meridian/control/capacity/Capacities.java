@@ -117,8 +117,8 @@ public final class Capacities {
     }
 
     /**
-     * The largest database that may be promised in a region: what each of its nodes can hold, times the overcommit factor.
-     * Until a survey has reached the region, this node stands for it.
+     * The largest database that may be promised in a region: what each of its nodes can hold, times the overcommit
+     * factor. Until a survey has reached the region, this node stands for it.
      */
     public long databaseBytesMax(RegionId region, boolean hasColdValues) {
         long bytes = nodesOf(region)

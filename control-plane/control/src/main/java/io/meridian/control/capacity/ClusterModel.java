@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 /** A cluster's nodes, groups and databases, to which planned steps are applied. Not thread-safe. */
 final class ClusterModel {
     /**
-     * Limit (peers): Groups of a region beyond the first of each kind | One per node; {GROUPS_MAX} groups in all | The rebalancer adds none
+     * Limit (peers): Groups of a region beyond the first of each kind | One per node; {GROUPS_MAX} groups in all | The
+     * rebalancer adds none
      *
      * <p>The region's remaining group names are left for read regions and dedicated databases.
      */

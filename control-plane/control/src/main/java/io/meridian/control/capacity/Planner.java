@@ -17,7 +17,9 @@ final class Planner {
     /** A replacement may fill a node's memory, because the nodes of a cache are always full. */
     private static final double REPLACEMENT_MEMORY_MAX = 1.05;
 
-    /** After this many surveys without an answer from the node that was to get a replica, the replica goes elsewhere. */
+    /**
+     * After this many surveys without an answer from the node that was to get a replica, the replica goes elsewhere.
+     */
     private static final int ABANDON_AFTER_INTERVALS = 2;
 
     private final ClusterLoad load;
@@ -117,7 +119,9 @@ final class Planner {
                 .findFirst();
     }
 
-    /** Whether the rebalancer's own change waits for a node that has stopped, and so keeps all other changes waiting. */
+    /**
+     * Whether the rebalancer's own change waits for a node that has stopped, and so keeps all other changes waiting.
+     */
     private boolean blocksChange(NodeModel node, GroupModel group) {
         return AutomaticChanges.isMovingReplicas(load.topology())
                 && load.topology().record().getChange().getAwaitedList().contains(node.id.name())

@@ -45,7 +45,10 @@ public final class Rebalancer implements AutoCloseable {
     /** The pause after a step, in which old keys are deleted, and operators' and owners' changes get their turn. */
     private static final Duration PAUSE = Duration.ofMillis(1_500);
 
-    /** What a step has moved, or failed to move, rests for this many intervals, and twice as long after each further one. */
+    /**
+     * What a step has moved, or failed to move, rests for this many intervals, and twice as long after each further
+     * one.
+     */
     private static final int REST_INTERVALS = 6;
 
     private static final int REST_INTERVALS_MAX = 360;

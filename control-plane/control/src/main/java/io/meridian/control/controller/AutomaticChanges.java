@@ -120,7 +120,9 @@ public final class AutomaticChanges {
         start(ChangeKind.MOVE_REPLICA.of(group, from, to), planned, (edit, _) -> edit.moveReplica(group, from, to));
     }
 
-    /** Whether the change in progress is one of those two. It may wait for a lost node, so the next one supersedes it. */
+    /**
+     * Whether the change in progress is one of those two. It may wait for a lost node, so the next one supersedes it.
+     */
     public static boolean isMovingReplicas(Topology topology) {
         String kind = topology.record().getChange().getKey().getKind();
         return topology.isChanging()

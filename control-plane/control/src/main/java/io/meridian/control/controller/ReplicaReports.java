@@ -247,8 +247,8 @@ record ReplicaReports(
     }
 
     /**
-     * Whether a move's source should push the keys, so that the target's voters need no replica of it. Between regions each
-     * chunk then waits for a round trip, so they get one if it fits easily.
+     * Whether a move's source should push the keys, so that the target's voters need no replica of it. Between regions
+     * each chunk then waits for a round trip, so they get one if it fits easily.
      *
      * @param bytesMax the nodes' memory limit
      */

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the current move if this node leads {@linkplain Topology#moverOf its group}, and cleans up after moves in the groups that it leads. Has a
- * thread only while it works. Thread-safe.
+ * Executes the current move if this node leads {@linkplain Topology#moverOf its group}, and cleans up after moves in
+ * the groups that it leads. Has a thread only while it works. Thread-safe.
  */
 public final class Mover implements AutoCloseable {
     /**
