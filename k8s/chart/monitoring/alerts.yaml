@@ -97,7 +97,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Region {{ $labels.region }} uses more than 80 % of its capacity for {{ $labels.resource }}.
-          runbook_url: docs/runbooks.md#a-full-region
+          runbook_url: docs/runbooks.md#a-big-key
       - alert: MeridianDatabaseFillsNode
         expr: meridian_memory_share_reached_bytes > 0
         for: 5m

@@ -236,7 +236,7 @@ tests:
           - exp_labels: {severity: warning, region: us, resource: memory}
             exp_annotations:
               summary: Region us uses more than 80 % of its capacity for memory.
-              runbook_url: docs/runbooks.md#a-full-region
+              runbook_url: docs/runbooks.md#a-big-key
 
   - name: a database has filled its share of a node
     input_series:

@@ -47,11 +47,10 @@ public record ClusterPlan(List<String> regions, int nodesPerRegion, int groups, 
     /**
      * Most tests name their databases' groups and nodes, so nothing moves by itself. Nor do plans depend on the disk.
      */
-    String settingsWithDefaults() {
+    String defaults() {
         return unlessSet("spread-metadata", "false")
                 + unlessSet("rebalance", "false")
-                + unlessSet("overcommit", "999999")
-                + settings;
+                + unlessSet("overcommit", "999999");
     }
 
     private String unlessSet(String name, String value) {

@@ -222,6 +222,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Returns the text of a node's configuration file. */
     public String configuration(String name) {
         StringBuilder yaml = new StringBuilder(plan.namesCluster() ? "" : "cluster: test\n");
+        yaml.append(plan.defaults());
         yaml.append("node: " + name + "\ndata: " + folder.resolve(name));
         yaml.append("\nlisten:\n  rest: 127.0.0.1:0\n  admin: 127.0.0.1:0\n");
         yaml.append(plan.settings().contains("  accounts:") ? "  console: 127.0.0.1:0\n" : "");
@@ -266,7 +267,7 @@ public final class LocalCluster implements AutoCloseable {
                             group, 100 * plan.groups() + group, plan.regions().getFirst(), token("in-" + group)));
         }
         return edits.getOrDefault(name, UnaryOperator.identity())
-                .apply(yaml.append(plan.settingsWithDefaults()).toString());
+                .apply(yaml.append(plan.settings()).toString());
     }
 
     /** Edits one node's configuration file, effective from its next start. */

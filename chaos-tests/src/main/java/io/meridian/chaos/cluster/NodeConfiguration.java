@@ -56,6 +56,10 @@ public record NodeConfiguration(
                                 regions,
                                 layout.home(),
                                 layout.token())
+                // The checks expect a replica on every node.
+                + (layout.regions().values().stream().anyMatch(nodes -> nodes.size() > 3)
+                        ? "placement.rebalance: false\n"
+                        : "")
                 + SHORT_RUN_SETTINGS;
     }
 

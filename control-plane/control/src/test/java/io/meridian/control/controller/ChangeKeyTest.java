@@ -39,6 +39,10 @@ final class ChangeKeyTest {
             entry(ChangeKind.BALANCE_REGION.of("us"), "balance the votes of us"),
             entry(ChangeKind.LIMIT_REPLICAS.of("3", "us"), "keep each group on 3 of the nodes of us"),
             entry(ChangeKind.UNLIMIT_REPLICAS.of("us"), "keep each group on all nodes of us"),
+            entry(ChangeKind.FIT_REPLICAS.of(), "give each group as many replicas as its regions allow"),
+            entry(
+                    ChangeKind.MOVE_REPLICA.of("us/0", "us-1", "us-4"),
+                    "move the replica of group us/0 from us-1 to us-4"),
             entry(ChangeKind.SWITCHOVER_GROUP.of("us/0", "eu"), "switch group us/0 over to eu"),
             entry(ChangeKind.SWITCHOVER_REGION.of("us", "eu"), "switch the groups of us over to eu"),
             entry(ChangeKind.FAILOVER_GROUP.of("us/0", "eu"), "fail group us/0 over to eu"),
