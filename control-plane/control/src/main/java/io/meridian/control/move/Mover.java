@@ -277,6 +277,10 @@ public final class Mover implements AutoCloseable {
                         0);
                 return Optional.empty();
             }
+            if (move.getIsPushed() && router.leaderOf(move.getTarget()).isEmpty()) {
+                moves.progress("waiting until this node knows the leader of " + move.getTarget(), 0, 0);
+                return Optional.empty();
+            }
             try {
                 effective = attempt.execute(
                         replica(move.getSource()),

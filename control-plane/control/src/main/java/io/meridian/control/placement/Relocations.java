@@ -185,6 +185,9 @@ final class Relocations {
             if (database != null) {
                 advance(database, last != null);
             } else {
+                // It may have turned up in a group that the cluster has adopted, and the doctor reads only the
+                // topology.
+                catalog.find(id).ifPresent(changes::recordLayout);
                 follow(id);
             }
         } catch (RefusedException | TimeoutException | ControlException failed) {
