@@ -100,7 +100,7 @@ final class ModelCluster {
         return Planner.plan(new ClusterLoad(topology, nodes, tenants, List.of()), SETTINGS, _ -> true, stepsMax);
     }
 
-    /** Like the rebalancer, plans anew after each step. */
+    /** Like the rebalancer, plans again after each step. */
     List<Step> settle() throws RefusedException {
         return settle(1);
     }
