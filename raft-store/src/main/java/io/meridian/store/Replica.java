@@ -259,6 +259,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
                 context, group, state, freshness, clock, members, offline, readIndexes, newest, counters);
         this.offers = new SnapshotOffers(
                 context, folder, sleep, snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
+        sleep.cold().isOnlyReplica(() -> membership().nodes().size() == 1);
         applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
         sleep.resignWith(this::stepDown);
     }

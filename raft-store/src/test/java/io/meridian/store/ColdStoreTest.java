@@ -50,12 +50,15 @@ final class ColdStoreTest {
     private StoreCluster filled(List<String> voters, List<String> learners) throws IOException, StoreException {
         StoreCluster cluster = new StoreCluster(directory, voters, learners);
         cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000).withMemoryBytesMax(LIMIT));
-        cluster.setUp(store -> store.databaseRules(
-                0, new MemoryRules.DatabaseRules(Optional.empty(), Optional.empty(), Optional.of(true))));
+        cluster.setUp(ColdStoreTest::enableColdValues);
         cluster.startAll();
         forKeys(cluster, KEYS, i -> "SET k" + i + " " + VALUE + i);
         cluster.awaitEqualDigests();
         return cluster;
+    }
+
+    private static void enableColdValues(Store store) {
+        store.databaseRules(0, new MemoryRules.DatabaseRules(Optional.empty(), Optional.empty(), Optional.of(true)));
     }
 
     private void forKeys(StoreCluster cluster, int keys, IntFunction<String> line) {
@@ -196,6 +199,32 @@ final class ColdStoreTest {
             lost.forEach(i -> client.run(cluster, "SET k" + i + " " + VALUE + i));
 
             Await.until("no damage is left", () -> coldOf(cluster, "a").unreadableCount() == 0);
+            assertValues(cluster.replica("a"), "");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSoleReplicaStopsAtAWriteToADamagedValueUntilItMaySkipIt() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.compactLog();
+            damage(cluster, "a");
+            List<Integer> lost = unreadableKeys(cluster.replica("a"));
+            String write = "APPEND k" + lost.getFirst() + " x";
+            var _ = client.send(cluster.replica("a"), write);
+            Await.until(
+                    "the replica stops",
+                    () -> cluster.replica("a").status().problem().orElse("").contains("raft.skip-unreadable-values"));
+
+            cluster.crash("a");
+            cluster.setUp(store -> {
+                enableColdValues(store);
+                store.sleep().cold().skipUnreadable(true);
+            });
+            cluster.start("a");
+
+            assertThat(client.run(cluster, write).replies()).containsExactly(Errors.VALUE_UNREADABLE);
+            lost.forEach(i -> client.run(cluster, "SET k" + i + " " + VALUE + i));
             assertValues(cluster.replica("a"), "");
         }
     }

@@ -126,6 +126,7 @@ final class LearnerPlacement {
         long slots = Math.max(0, max - nodes.stream().filter(group::isVoter).count());
         Comparator<NodeId> bestFirst = Comparator.<NodeId, Boolean>comparing(node -> !hadReplica(group, node))
                 .thenComparing(node -> !isReachable.test(node))
+                .thenComparing(edited::isPinned)
                 .thenComparingInt(this::count);
         List<NodeId> present =
                 nodes.stream().filter(of(group)::contains).sorted(bestFirst).toList();

@@ -9,6 +9,7 @@ import io.meridian.proto.RestoredGroup;
 import io.meridian.proto.Tenancy;
 import io.meridian.proto.TopologyRecord;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,7 +56,7 @@ public final class OnDemandEdits {
         List<NodeId> voters = spec.survivesRegion()
                 ? nodes.choose(now, spec)
                         .orElseThrow(() -> new RefusedException("too few regions have a node that is up"))
-                : votersAt(now, spec.home(), nodes.isReachable());
+                : votersAt(now, spec.home(), Comparator.comparing(now::isPinned), nodes.isReachable());
         return new Topology(withGroup(now, id, spec, level, voters, nodes.isReachable(), leaderOf)
                 .build());
     }
@@ -84,9 +86,10 @@ public final class OnDemandEdits {
         return new Topology(next.build());
     }
 
-    private static List<NodeId> votersAt(Topology now, RegionId home, Predicate<NodeId> mayVote)
+    private static List<NodeId> votersAt(
+            Topology now, RegionId home, Comparator<NodeId> bestFirst, Predicate<NodeId> mayVote)
             throws RefusedException {
-        return new TopologyEdit(now).choose(home, VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, mayVote);
+        return new TopologyEdit(now).choose(home, VoteBalancer.DEFAULT_VOTERS, bestFirst, mayVote);
     }
 
     /**
@@ -94,11 +97,13 @@ public final class OnDemandEdits {
      * databases. Only its home region has the state, so its voters are spread later if it survives a region.
      *
      * @param hasState whether a node is available and has that state
+     * @param usedBytes the memory that a node's other groups need
      */
     public static Topology restored(
             Topology now,
             RestoredGroup restored,
             Predicate<NodeId> hasState,
+            ToLongFunction<NodeId> usedBytes,
             Function<GroupId, Optional<String>> leaderOf)
             throws RefusedException {
         GroupId id = GroupId.parse(restored.getId());
@@ -116,7 +121,7 @@ public final class OnDemandEdits {
                         restored.getSurvivesRegion(),
                         restored.getRegionsCount() == 0),
                 FeatureLevels.LEVEL_3,
-                votersAt(now, id.home(), hasState),
+                votersAt(now, id.home(), Comparator.comparingLong(usedBytes), hasState),
                 hasState,
                 leaderOf);
         next.getGroupsBuilderList().getLast().getLineageBuilder().setRestoredDigest(restored.getDigest());

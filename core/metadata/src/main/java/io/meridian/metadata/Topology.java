@@ -492,6 +492,12 @@ public final class Topology {
                 .anyMatch(one -> one.getIsLeaving() && one.getName().equals(node.name()));
     }
 
+    /** Whether an operator has chosen that a node gets no further replica. */
+    boolean isPinned(NodeId node) {
+        return record.getNodesList().stream()
+                .anyMatch(one -> one.getIsPinned() && one.getName().equals(node.name()));
+    }
+
     /** The regions, in the order of their first nodes. */
     public List<Region> regions() {
         return nodes.values().stream()

@@ -13,6 +13,8 @@ import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.Topology;
 import io.meridian.server.CommandLines;
 import io.meridian.store.Replica;
 import io.meridian.store.backup.FolderTarget;
@@ -260,6 +262,46 @@ final class ManagedRestoreIT {
             Await.until(
                     "another region writes",
                     () -> run(cluster, "eu-1", shop, "GETSET k v").equals("v"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void groupsThatNoNodeCanHoldTogetherAreRestoredOnDifferentNodes() throws Exception {
+        List<Tenant> tenants = new ArrayList<>();
+        List<Integer> megabytes = List.of(18, 2, 16, 2);
+        try (LocalCluster cluster = LocalCluster.start(planOf(List.of("us"), 1), folder.resolve("old"))) {
+            Placements placements = new Placements(cluster, "us-1");
+            for (int size : megabytes) {
+                tenants.add(
+                        tenants.isEmpty()
+                                ? placements.create("shared", "us")
+                                : placements.createDedicated("db-" + tenants.size(), "us"));
+                assertThat(run(cluster, "us-1", tenants.getLast(), "SETRANGE k " + (size << 20) + " v"))
+                        .isEqualTo(String.valueOf((size << 20) + 1));
+            }
+            backUp(cluster);
+        }
+
+        ClusterPlan plan = planOf(List.of("us"), 6)
+                .with("cluster: next\nlimits.maxmemory: 28MiB\nplacement: {rebalance: true, rebalance-interval: 1h}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("new"), List.of())) {
+            for (String node : plan.nodes()) {
+                restore(cluster, node);
+            }
+            for (String node : plan.nodes()) {
+                cluster.start(node);
+            }
+            plan.nodes().forEach(node -> awaitReady(cluster, node));
+
+            Topology topology = cluster.node("us-1").topology();
+            assertThat(topology.group(GroupId.parse("us/0")).nodes())
+                    .doesNotContainAnyElementsOf(
+                            topology.group(GroupId.parse("us/2")).nodes());
+            for (int i = 0; i < tenants.size(); i++) {
+                assertThat(run(cluster, "us-1", tenants.get(i), "STRLEN k"))
+                        .isEqualTo(String.valueOf((megabytes.get(i) << 20) + 1));
+            }
         }
     }
 

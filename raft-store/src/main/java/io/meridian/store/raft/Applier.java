@@ -71,6 +71,10 @@ public final class Applier extends StateMachineAdapter {
         void failed(String reason);
     }
 
+    private static final String COLD_VALUE_REMEDY =
+            ". Check the disk, and restart this node once a peer is up. If the group has no"
+                    + " other replica, restore a backup, or set raft.skip-unreadable-values";
+
     // Measures an entry's CPU time, which excludes waiting for readers or for a processor.
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -218,7 +222,10 @@ public final class Applier extends StateMachineAdapter {
                                     || broken instanceof ColdValueException
                             ? broken.getMessage()
                             : broken.toString();
-                    fail("entry " + entries.getIndex() + " could not be applied: " + what, broken);
+                    fail(
+                            "entry " + entries.getIndex() + " could not be applied: " + what
+                                    + (broken instanceof ColdValueException ? COLD_VALUE_REMEDY : ""),
+                            broken);
                 }
                 skip(entries, proposal);
                 continue;

@@ -61,6 +61,7 @@ public final class ReplicaColdValues implements ColdStorage {
     // Held while a snapshot is loaded, whose files the state does not refer to yet, and while files are deleted.
     private final ReentrantLock loading = new ReentrantLock();
     private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private volatile BooleanSupplier isOnlyReplica = () -> false;
     private volatile boolean isClosed;
     private volatile long unreadableCount;
     private volatile long nextMaintenanceNanos;
@@ -121,6 +122,24 @@ public final class ReplicaColdValues implements ColdStorage {
             }
         }
         node.replicas.remove(this);
+    }
+
+    /** Sets how it learns that its group has no other replica, from which it could differ. */
+    public void isOnlyReplica(BooleanSupplier condition) {
+        isOnlyReplica = condition;
+    }
+
+    @Override
+    public boolean skipsUnreadable(ColdValueException failure) {
+        boolean skips = node.skipsUnreadable && isOnlyReplica.getAsBoolean();
+        if (skips) {
+            LOG.error(
+                    "group {}: a command of entry {} is skipped: {}",
+                    group,
+                    state.visibleIndex(),
+                    failure.getMessage());
+        }
+        return skips;
     }
 
     boolean isStopped() {

@@ -88,6 +88,7 @@ public final class SpillScheduler {
     final RandomGenerator random;
     final List<ReplicaColdValues> replicas = new CopyOnWriteArrayList<>();
 
+    volatile boolean skipsUnreadable;
     private final Executor writer = threads("meridian-cold-spill", 1);
     private final AtomicBoolean isRelieving = new AtomicBoolean();
     private volatile IntPredicate isEnabled = _ -> false;
@@ -114,6 +115,11 @@ public final class SpillScheduler {
     /** Sets which databases' values may go cold. It is consulted again and again, under a group's lock. */
     public void enableFor(IntPredicate databases) {
         isEnabled = databases;
+    }
+
+    /** Sets whether a group's only replica fails the writes that need an unreadable value, instead of stopping. */
+    public void skipUnreadable(boolean skips) {
+        skipsUnreadable = skips;
     }
 
     boolean isEnabled(int database) {

@@ -19,7 +19,8 @@ public record RaftSettings(
         int levelMax,
         Duration verifyInterval,
         boolean mayRelay,
-        long repairBytesPerSecond) {
+        long repairBytesPerSecond,
+        boolean skipsUnreadableValues) {
     static RaftSettings of(Values values) {
         return new RaftSettings(
                 values.get(Settings.ELECTION_TIMEOUT),
@@ -31,6 +32,7 @@ public record RaftSettings(
                 values.get(Settings.LEVEL_MAX),
                 values.get(Settings.VERIFY_INTERVAL),
                 values.get(Settings.RELAY),
-                values.get(Settings.REPAIR_BYTES_PER_SECOND));
+                values.get(Settings.REPAIR_BYTES_PER_SECOND),
+                values.get(Settings.SKIP_UNREADABLE_VALUES));
     }
 }

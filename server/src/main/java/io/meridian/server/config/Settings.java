@@ -387,6 +387,12 @@ final class Settings {
             SettingType.bytes("1KiB", "1TiB"),
             "64MiB",
             "The rate at which this node fetches the [segments of topics that it lacks](../runbooks.md#missing-segments).");
+    static final Setting<Boolean> SKIP_UNREADABLE_VALUES = TABLE.withDefault(
+            "raft.skip-unreadable-values",
+            SettingType.BOOLEAN,
+            "false",
+            "Whether a group's only replica fails a write that needs a damaged [cold value](../guides/cold-values.md#faults), instead of stopping."
+                    + " That includes acknowledged writes which a restart replays, so set it only to rescue the other keys, until the next snapshot.");
 
     static final Setting<Path> BACKUP_FOLDER = TABLE.optional(
             "backup.folder",

@@ -45,6 +45,7 @@ final class NodeReplicas {
         this.addresses = addresses;
         this.regions = regions;
         store.repair().limitRate(config.raft().repairBytesPerSecond());
+        store.sleep().cold().skipUnreadable(config.raft().skipsUnreadableValues());
         // Replicas replay their logs before the router, and with it the live catalog, exists.
         store.sleep().rules(new SleepRules(config, config.databases().newCatalog()));
     }

@@ -274,6 +274,7 @@ final class RegionRestore {
                     ManagedContents.of(recovered.state())
                             .describe(recovery.newNameOf(group), recovery::newNameOfRegion, config.databases())
                             .setDigest(written.digest())
+                            .setMemoryBytes(recovered.state().residentBytes())
                             .build());
         }
         return new Unverified(row, written);

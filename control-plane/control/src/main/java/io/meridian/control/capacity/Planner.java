@@ -114,9 +114,17 @@ final class Planner {
     private Optional<Step> replacement() {
         return model.nodes()
                 .flatMap(node -> node.groups.stream()
-                        .filter(group -> isLost(node) || blocksChange(node, group))
+                        .filter(group -> isLost(node) || blocksChange(node, group) || mayBePaused(node, group))
                         .flatMap(group -> replace(node, group).stream()))
                 .findFirst();
+    }
+
+    /** A learner that is paused for lack of memory never catches up, so waiting for it would not help. */
+    private static boolean mayBePaused(NodeModel node, GroupModel group) {
+        return !node.machine.isReady()
+                && !node.isPinned
+                && !group.voters.contains(node)
+                && node.utilization().memory() > REPLACEMENT_MEMORY_MAX;
     }
 
     /**
@@ -149,7 +157,9 @@ final class Planner {
                         group.id,
                         lost.id,
                         to.id,
-                        lost.id + " has not responded for "
-                                + lost.machine.down().toSeconds() + " s"));
+                        lost.machine.down().isZero()
+                                ? lost.describe(Resource.MEMORY)
+                                : lost.id + " has not responded for "
+                                        + lost.machine.down().toSeconds() + " s"));
     }
 }

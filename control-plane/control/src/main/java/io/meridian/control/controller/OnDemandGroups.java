@@ -327,13 +327,47 @@ public final class OnDemandGroups {
                     .anyMatch(other -> other.getId().equals(group.getId())
                             && other.getDigest().equals(group.getDigest()));
             try {
-                if (reports.topology().findGroup(id).isEmpty()) {
-                    propose(OnDemandEdits.restored(reports.topology(), group, hasState, this::leaderOf));
+                if (reports.topology().findGroup(id).isEmpty() && makeRoomForRestored(id.home(), reports)) {
+                    propose(OnDemandEdits.restored(
+                            reports.topology(), group, hasState, node -> usedBytes(node, reports), this::leaderOf));
                 }
             } catch (RefusedException tooFew) {
                 LOG.debug("the restored group {} cannot be added yet: {}", id, tooFew.getMessage());
             }
         }
+    }
+
+    private long usedBytes(NodeId node, ReplicaReports reports) {
+        return reports.topology().groupsOn(node).stream()
+                .mapToLong(group -> Math.max(
+                        reports.memoryBytes(group), loader.waitingGroups().memoryBytesOf(group.id())))
+                .sum();
+    }
+
+    /**
+     * A new cluster's initial groups are on every node. Unless one node can hold the restored groups too, this first reduces them to their regions' replica limits.
+     *
+     * @return whether restored groups may be added now
+     */
+    private boolean makeRoomForRestored(RegionId region, ReplicaReports reports) throws RefusedException {
+        Topology now = reports.topology();
+        if (!now.isRebalancing() || now.nodesOf(region).size() <= VoteBalancer.DEFAULT_VOTERS) {
+            return true;
+        }
+        // The size of a group that is still loading is unknown.
+        if (now.groups().stream()
+                .anyMatch(group -> group.home().equals(region) && !group.isStarting() && !reports.isLed(group.id()))) {
+            return false;
+        }
+        long bytes = usedBytes(loader.self(), reports)
+                + loader.waitingGroups().missingFrom(now).stream()
+                        .mapToLong(RestoredGroup::getMemoryBytes)
+                        .sum();
+        if (!now.record().containsReplicas(region.name()) && bytes > loader.memoryBytesMax()) {
+            new AutomaticChanges(loader, router).fitReplicas(now, Set.of());
+            return false;
+        }
+        return !AutomaticChanges.isMovingReplicas(now);
     }
 
     private boolean hasVoters(GroupSpec spec, List<NodeId> candidates, ReplicaReports reports) {

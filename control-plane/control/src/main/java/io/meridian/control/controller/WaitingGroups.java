@@ -7,6 +7,7 @@ import io.meridian.metadata.Topology;
 import io.meridian.proto.RestoredGroup;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.membership.RestoredGroups;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,13 +31,19 @@ public final class WaitingGroups {
         }
     }
 
-    /** The waiting groups whose names a topology does not have, in order of name. */
+    /** The waiting groups whose names a topology does not have, largest first, and then by name. */
     public List<RestoredGroup> missingFrom(Topology topology) {
         return waiting.entrySet().stream()
                 .filter(group -> topology.findGroup(group.getKey()).isEmpty())
                 .sorted(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
+                .sorted(Comparator.comparingLong(RestoredGroup::getMemoryBytes).reversed())
                 .toList();
+    }
+
+    /** The memory that a group will need once it has started; 0 unless it is waiting. */
+    long memoryBytesOf(GroupId id) {
+        return waiting.getOrDefault(id, RestoredGroup.getDefaultInstance()).getMemoryBytes();
     }
 
     /** Deletes this node's copies of the restored groups that have started. Blocks on the disk. */
@@ -61,7 +68,8 @@ public final class WaitingGroups {
                 .sorted()
                 .findFirst()
                 .map(id -> "is waiting for the restored group " + id + " to start: most nodes of region " + id.home()
-                        + " must have restored the same state, and the metadata group must run. If the cluster no longer"
+                        + " must have restored the same state, and the metadata group must run, as must all others in a"
+                        + " region of more than three nodes until 'admin rebalance --off'. If the cluster no longer"
                         + " needs that state, stop this node and remove " + folder.folderOf(id.toString())));
     }
 }

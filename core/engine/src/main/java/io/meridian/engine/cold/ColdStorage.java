@@ -44,6 +44,11 @@ public interface ColdStorage extends ColdSource {
         return true;
     }
 
+    /** Whether a write that needs an unreadable value gets an error. Otherwise its entry cannot be applied. */
+    default boolean skipsUnreadable(ColdValueException failure) {
+        return false;
+    }
+
     /** Whether a database with this many eligible bytes is small enough to sleep and wake as a whole. */
     default boolean maySleepWith(long eligibleBytes) {
         return true;

@@ -2,6 +2,8 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.cold.ColdAccount;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdStub;
@@ -167,6 +169,9 @@ public final class ColdValues {
         try {
             return read.get();
         } catch (ColdValueException failed) {
+            if (storage().skipsUnreadable(failed)) {
+                throw new CommandException(Errors.VALUE_UNREADABLE);
+            }
             failure = failed;
             throw failed;
         }
