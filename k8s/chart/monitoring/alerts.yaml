@@ -89,15 +89,12 @@ groups:
           summary: Keys use more than 90 % of the memory limit on {{ $labels.instance }}, and none are being evicted.
           runbook_url: docs/runbooks.md#a-big-key
       - alert: MeridianRegionNeedsNodes
-        expr: >-
-          max by (cluster, region, resource) (meridian_capacity_used_ratio{resource!="working_set"}) > 0.8
-          unless (max by (cluster, region, resource) (meridian_capacity_used_ratio{resource="memory"})
-          and on (cluster, region) rate(meridian_evicted_keys_total[1h]) > 0)
+        expr: max by (cluster, region, resource) (meridian_capacity_used_ratio{resource!="working_set"}) > 0.8
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: Region {{ $labels.region }} uses more than 80 % of its capacity for {{ $labels.resource }}.
-          runbook_url: docs/runbooks.md#a-big-key
+          runbook_url: docs/runbooks.md#full-regions
       - alert: MeridianDatabaseFillsNode
         expr: meridian_memory_share_reached_bytes > 0
         for: 5m

@@ -13,7 +13,7 @@ import { FormDialog } from "../ui/dialogs";
 import { Checkbox, Select, TextField } from "../ui/fields";
 import { messageOf, Notice, QueryView } from "../ui/states";
 import { toast } from "../ui/toast";
-import { nameError, planLabel, plansQuery, regionsQuery, survivalRefusal, type Placement } from "./options";
+import { nameError, planLabel, regionsQuery, survivalRefusal, usePlansOf, type Placement } from "./options";
 import { PlanLimits } from "./PlanLimits";
 import { RegionPicker } from "./RegionPicker";
 
@@ -45,7 +45,6 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
   const client = useQueryClient();
   const [, navigate] = useLocation();
   const regions = useQuery(regionsQuery);
-  const plans = useQuery(plansQuery);
   const create = useCreate();
   const [name, setName] = useState("");
   const [owner, setOwner] = useState("");
@@ -57,6 +56,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
 
   const nearest = regions.data?.find(({ local }) => local) ?? regions.data?.[0];
   const placement = chosenPlacement ?? (nearest && { home: nearest.name, readRegions: [] });
+  const plans = usePlansOf(placement?.home);
   const plan = plans.data?.find((each) => (planName ? each.name === planName : each.is_default)) ?? plans.data?.[0];
   const refusal = survivalRefusal(regions.data ?? [], plan, caller.operator);
   const isRefused = survive === "region" && refusal !== undefined;

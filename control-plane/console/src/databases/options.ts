@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { queryOptions } from "@tanstack/react-query";
+import { keepPreviousData, queryOptions, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { api } from "../api/http";
 import type { Survive } from "../api/survival";
 import { formatBytes } from "../lib/format";
@@ -40,6 +40,16 @@ export const plansQuery = queryOptions({
   queryKey: ["plans"],
   queryFn: ({ signal }) => api<Plan[]>("/redis/plans", { signal }),
 });
+
+/** The plans that a region can hold. */
+export function usePlansOf(region: string | undefined): UseQueryResult<Plan[]> {
+  const query = region === undefined ? "" : `?region=${encodeURIComponent(region)}`;
+  return useQuery({
+    queryKey: ["plans", query],
+    queryFn: ({ signal }) => api<Plan[]>(`/redis/plans${query}`, { signal }),
+    placeholderData: keepPreviousData,
+  });
+}
 
 export function planLabel({ name, limits }: Plan): string {
   return limits.memory_bytes === undefined ? name : `${name} · ${formatBytes(limits.memory_bytes)}`;

@@ -4,7 +4,7 @@ import { useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useDatabase } from "../api/database";
 import { describeLimit, LIMITS, limitText, parseLimit, type Limit } from "../databases/limits";
-import { planLabel, plansQuery } from "../databases/options";
+import { planLabel, plansQuery, usePlansOf } from "../databases/options";
 import { PlanLimits } from "../databases/PlanLimits";
 import { Button } from "../ui/Button";
 import { FormDialog } from "../ui/dialogs";
@@ -14,8 +14,8 @@ import { SettingsCard } from "./SettingsCard";
 import { updateDatabase, useSettingsForm } from "./useSettingsForm";
 
 export function PlanCard(): ReactNode {
-  const current = useDatabase().plan;
-  const plans = useQuery(plansQuery);
+  const { plan: current, home_region: home } = useDatabase();
+  const plans = usePlansOf(home);
   const form = useSettingsForm(
     ({ plan }) => ({ plan }),
     (changed) => changed,

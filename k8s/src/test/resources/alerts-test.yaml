@@ -222,12 +222,10 @@ tests:
               summary: Keys use more than 90 % of the memory limit on a, and none are being evicted.
               runbook_url: docs/runbooks.md#a-big-key
 
-  - name: a region needs more nodes, unless caches or cold values fill it
+  - name: a region needs more nodes, unless cold values fill it
     input_series:
       - {series: 'meridian_capacity_used_ratio{region="us", resource="memory"}', values: 0.85x40}
       - {series: 'meridian_capacity_used_ratio{region="us", resource="working_set"}', values: 3x40}
-      - {series: 'meridian_capacity_used_ratio{region="eu", resource="memory"}', values: 1x40}
-      - {series: 'meridian_evicted_keys_total{region="eu"}', values: 0+10x40}
     alert_rule_test:
       - {alertname: MeridianRegionNeedsNodes, eval_time: 20m, exp_alerts: []}
       - alertname: MeridianRegionNeedsNodes
@@ -236,7 +234,7 @@ tests:
           - exp_labels: {severity: warning, region: us, resource: memory}
             exp_annotations:
               summary: Region us uses more than 80 % of its capacity for memory.
-              runbook_url: docs/runbooks.md#a-big-key
+              runbook_url: docs/runbooks.md#full-regions
 
   - name: a database has filled its share of a node
     input_series:

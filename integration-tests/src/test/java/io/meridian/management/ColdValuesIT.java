@@ -98,6 +98,33 @@ final class ColdValuesIT {
 
     @Test
     @Tag("long")
+    void smallDatabasesInUseGoColdInsteadOfWakingAgainAndAgain() throws Exception {
+        try (LocalCluster cluster = start(1)) {
+            List<BackedUpDatabase> databases = IntStream.range(0, 7)
+                    .mapToObj(i -> BackedUpDatabase.create(
+                            cluster, ManagementClient.of(cluster, "us-1", "alice"), "db-" + i, ",'plan':'fixed_1gb'"))
+                    .toList();
+            for (BackedUpDatabase database : databases) {
+                assertThat(database.run(
+                                "us-1",
+                                IntStream.range(0, 80)
+                                        .mapToObj(i -> "SET k" + i + " " + VALUE)
+                                        .toArray(String[]::new)))
+                        .containsOnly("OK");
+            }
+
+            Await.until("all stay awake", () -> {
+                databases.forEach(database ->
+                        assertThat(database.run("us-1", "GET k1").getFirst()).contains(VALUE));
+                return cluster.node("us-1").store().sleep().sleepingCount() == 0;
+            });
+
+            assertThat(cluster.node("us-1").store().memoryBytes()).isLessThanOrEqualTo(LIMIT);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void itsOwnerCanKeepThemInMemory() throws Exception {
         try (LocalCluster cluster = start(1)) {
             assertThat(fill(create(cluster, ",'limits':{'cold_values':0}")))

@@ -186,8 +186,17 @@ final class RebalanceIT {
                 folder)) {
             ManagementClient alice = ManagementClient.of(cluster, "us-1", "alice");
             BackedUpDatabase standard = BackedUpDatabase.create(cluster, alice, "standard", "");
-            BackedUpDatabase resident =
-                    BackedUpDatabase.create(cluster, alice, "resident", ",'plan':'tiered','limits':{'cold_values':0}");
+            BackedUpDatabase tiered = BackedUpDatabase.create(cluster, alice, "tiered", ",'plan':'tiered'");
+            String path = ManagementClient.pathOf(tiered.created());
+            alice.send("PATCH", path, "{'limits':{'cold_values':0}}").fails(403, "without cold values, not of");
+            ManagementClient.of(cluster, "us-1", "root")
+                    .send("PATCH", path, "{'eviction':true,'limits':{'cold_values':0}}")
+                    .fails(400, "evicts the rest");
+            BackedUpDatabase resident = BackedUpDatabase.create(
+                    cluster,
+                    alice,
+                    "resident",
+                    ",'plan':'tiered','limits':{'cold_values':0,'memory_bytes':" + LIMIT + "}");
             for (BackedUpDatabase database : List.of(standard, resident)) {
                 assertThat(database.created().get("db_memory_threshold").asLong())
                         .isEqualTo(LIMIT);

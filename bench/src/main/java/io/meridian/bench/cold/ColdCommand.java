@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -102,6 +103,12 @@ public final class ColdCommand implements Callable<Integer> {
     private void measureOneNode(Workspace workspace, Results results) throws IOException, InterruptedException {
         Path folder = workspace.folder().resolve("one");
         try (MeridianRegion region = start(1, heapMebibytes, workspace, folder);
+                MeridianRegion resident = MeridianRegion.startWithSettings(
+                        1,
+                        "",
+                        workspace.launcher(),
+                        workspace.folder().resolve("resident"),
+                        "-Xmx" + heapMebibytes + "m " + workspace.javaOpts());
                 RedisServer valkey = RedisServer.start(
                         "valkey-server",
                         List.of(),
@@ -114,6 +121,9 @@ public final class ColdCommand implements Callable<Integer> {
             results.announce("filling");
             fill(node.target(), keys);
             fill(valkey.target(), keys);
+            Target hotOnly = resident.leader().target();
+            fill(hotOnly, HOT_KEYS);
+            var _ = hotReads(hotOnly);
             try (var _ = new PageCacheEvictor(folder)) {
                 Zipf zipf = new Zipf(keys);
                 results.announce("warming up");
@@ -122,6 +132,7 @@ public final class ColdCommand implements Callable<Integer> {
                 }
                 for (int round = 0; round < ROUNDS; round++) {
                     results.measure(Column.MERIDIAN, () -> reads(node.target(), node.pid(), zipf));
+                    results.measure(Column.RESIDENT, () -> hotReads(hotOnly));
                     results.measure(Column.VALKEY, () -> reads(valkey.target(), valkey.pid(), zipf));
                 }
                 results.measure(Column.MERIDIAN, () -> files(folder));
@@ -134,26 +145,35 @@ public final class ColdCommand implements Callable<Integer> {
 
     private Map<Figure, Double> reads(Target target, long pid, Zipf zipf) throws IOException, InterruptedException {
         Result skewed = load(target, CLIENTS, () -> new Get(zipf::draw));
-        OpenLoop.Flow hot =
-                new OpenLoop.Flow(target, new NumberedKeys(HOT_KEYS, VALUE_BYTES).reads(), 8, STEADY_RATE, 1);
+
         OpenLoop.Flow uniform =
                 new OpenLoop.Flow(target, new NumberedKeys(keys, VALUE_BYTES).reads(), 8, STEADY_RATE, 1);
-        return Map.of(
+        Map<Figure, Double> figures = new EnumMap<>(hotReads(target));
+        figures.putAll(Map.of(
                 Figure.ZIPF_RATE,
                 skewed.perSecond(),
                 Figure.ZIPF_P99,
                 skewed.p99Millis(),
+                Figure.HOT_P99_BESIDE_COLD,
+                p99OfFirst(List.of(hotFlow(target), uniform)),
+                Figure.UNIFORM_P50,
+                load(target, 1, () -> new Get(random -> random.nextInt(keys))).p50Millis(),
+                Figure.RESIDENT,
+                Machine.peakResidentBytes(pid) / (double) (1 << 20)));
+        return figures;
+    }
+
+    private Map<Figure, Double> hotReads(Target target) throws IOException, InterruptedException {
+        return Map.of(
                 Figure.HOT_RATE,
                 load(target, CLIENTS, () -> new Get(random -> random.nextInt(HOT_KEYS)))
                         .perSecond(),
                 Figure.HOT_P99,
-                p99OfFirst(List.of(hot)),
-                Figure.HOT_P99_BESIDE_COLD,
-                p99OfFirst(List.of(hot, uniform)),
-                Figure.UNIFORM_P50,
-                load(target, 1, () -> new Get(random -> random.nextInt(keys))).p50Millis(),
-                Figure.RESIDENT,
-                Machine.peakResidentBytes(pid) / (double) (1 << 20));
+                p99OfFirst(List.of(hotFlow(target))));
+    }
+
+    private static OpenLoop.Flow hotFlow(Target target) {
+        return new OpenLoop.Flow(target, new NumberedKeys(HOT_KEYS, VALUE_BYTES).reads(), 8, STEADY_RATE, 1);
     }
 
     private double p99OfFirst(List<OpenLoop.Flow> flows) throws IOException, InterruptedException {

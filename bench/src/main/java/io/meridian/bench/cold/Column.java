@@ -8,9 +8,11 @@ import java.util.List;
 /** A measured system. */
 enum Column implements TableColumn {
     MERIDIAN("Meridian"),
+    RESIDENT("Meridian, hot keys only"),
     VALKEY("Valkey, all in memory");
 
-    static final List<TableColumn> TABLE = List.of(MERIDIAN, VALKEY, new Ratio("÷ Valkey", "×", MERIDIAN, VALKEY));
+    static final List<TableColumn> TABLE =
+            List.of(MERIDIAN, RESIDENT, VALKEY, new Ratio("÷ Valkey", "×", MERIDIAN, VALKEY));
 
     private final String title;
 

@@ -163,10 +163,11 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
      * @param completionExecutor runs the completion of a long query
      */
     public void newest(Executor shortExecutor, Executor completionExecutor, Completion completion) {
-        newest(shortExecutor, completionExecutor, completion, 0);
+        newest(shortExecutor, completionExecutor, completion, 0, 0);
     }
 
-    private void newest(Executor shortExecutor, Executor completionExecutor, Completion completion, int wakes) {
+    private void newest(
+            Executor shortExecutor, Executor completionExecutor, Completion completion, int wakes, int loads) {
         CheckedQuery checked = CheckedQuery.timed(longReads.environment());
         Done complete = (reply, shown) -> {
             if (!Errors.isAsleep(reply)) {
@@ -180,7 +181,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
                                 database,
                                 failure -> completionExecutor.execute(() -> {
                                     if (failure == null) {
-                                        newest(shortExecutor, completionExecutor, completion, wakes + 1);
+                                        newest(shortExecutor, completionExecutor, completion, wakes + 1, loads);
                                     } else {
                                         completion.done(failure, shown, 0);
                                     }
@@ -191,10 +192,10 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
             CacheMisses misses = checked.cacheMisses();
             if (!checked.isLong()) {
                 complete.with(reply, shown);
-            } else if (misses != null && wakes < LOADS_MAX) {
+            } else if (misses != null && loads < LOADS_MAX) {
                 completion.waitsForLock();
                 misses.load(() -> completionExecutor.execute(
-                        () -> newest(shortExecutor, completionExecutor, completion, wakes + 1)));
+                        () -> newest(shortExecutor, completionExecutor, completion, wakes, loads + 1)));
             } else if (completion.shouldContinue()) {
                 readNewest(
                         checked.wrap(charged(), false),

@@ -284,7 +284,7 @@ final class ManagedRestoreIT {
         }
 
         ClusterPlan plan = planOf(List.of("us"), 6)
-                .with("cluster: next\nlimits.maxmemory: 28MiB\nplacement: {rebalance: true, rebalance-interval: 1h}");
+                .with("cluster: next\nlimits.maxmemory: 28MiB\nplacement: {rebalance: true, rebalance-interval: 1m}");
         try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("new"), List.of())) {
             for (String node : plan.nodes()) {
                 restore(cluster, node);

@@ -88,6 +88,11 @@ public final class ColdFolder {
         return files.containsKey(id);
     }
 
+    /** Whether a file has failed a read, a write or a check, and has not been deleted yet. */
+    public boolean hasSuspect() {
+        return files.values().stream().anyMatch(file -> file.isSuspect);
+    }
+
     /** The length of all files, including their garbage. */
     public long bytes() {
         return files.values().stream().mapToLong(file -> file.bytes).sum();

@@ -29,6 +29,11 @@ public final class Spiller {
         return run(group -> group.coldValues().beginSpill(bytes)).isPresent();
     }
 
+    /** The same for one database. */
+    public boolean spill(int database, long bytes) throws IOException {
+        return run(group -> group.coldValues().beginSpill(database, bytes)).isPresent();
+    }
+
     /** See {@link ColdValues#beginForcedSpill}. */
     public void force(BooleanSupplier isChosen) throws IOException {
         var _ = sweep(cold -> cold.beginForcedSpill(isChosen), () -> true);

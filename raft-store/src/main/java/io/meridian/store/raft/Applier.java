@@ -246,8 +246,7 @@ public final class Applier extends StateMachineAdapter {
                 account.check();
             }
             if (sleep.cold().isRecoveryDue()) {
-                var _ = recover(entries.getIndex());
-                sleep.cold().recoveryEnded();
+                sleep.cold().recoveryEnded(recover(entries.getIndex()));
             }
             entries.next();
         }

@@ -512,6 +512,7 @@ public final class ReplicaSleep implements Residency.Host {
         // A snapshot install may replace the stub meanwhile.
         for (SleepingKeys stub = stubOf(database); stub != null; stub = stubOf(database)) {
             repair.requireNotGivenUp(stub);
+            node.noteWake(this, database);
             long bytes = stub.bytes();
             if (!node.reserve(bytes, isRequired, this)) {
                 throw new WakeException(FailureKind.OOM.failure("the database is asleep, and node " + node.self

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -32,6 +33,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -110,7 +112,9 @@ public final class SleepScheduler {
 
     // The databases that were put to sleep for room although they were in use.
     private final Map<Part, Victim> displaced = new ConcurrentHashMap<>();
-    // The bytes of those and of the resident ones in use, as of the last second; 0 while memory is ample.
+    // The same for those that have then woken again at once, until they are idle. Their values go cold instead.
+    private final Set<Part> thrashing = ConcurrentHashMap.newKeySet();
+    // The bytes of the displaced and of the resident ones in use, as of the last second; 0 while memory is ample.
     private volatile long inUseBytes;
 
     private record Victim(ReplicaSleep replica, Candidate database) {}
@@ -348,7 +352,20 @@ public final class SleepScheduler {
         return millis() - victim.database.usedMillis() < IDLE_MILLIS_MIN;
     }
 
+    /** Records that a database is about to wake. */
+    void noteWake(ReplicaSleep replica, int database) {
+        Part part = new Part(replica, database);
+        if (displaced.containsKey(part)) {
+            thrashing.add(part);
+        }
+    }
+
     private void measureUse(List<Victim> resident) {
+        Set<Part> inUse = resident.stream()
+                .filter(this::isInUse)
+                .map(victim -> new Part(victim.replica, victim.database.database()))
+                .collect(Collectors.toSet());
+        thrashing.removeIf(part -> !inUse.contains(part) && !displaced.containsKey(part));
         displaced
                 .values()
                 .removeIf(victim -> !isInUse(victim) || victim.replica.stubOf(victim.database.database()) == null);
@@ -483,6 +500,10 @@ public final class SleepScheduler {
             return false;
         }
         List<Victim> victims = leastRecentlyUsed();
+        victims.stream()
+                .filter(victim -> thrashing.contains(new Part(victim.replica, victim.database.database())))
+                .forEach(victim ->
+                        victim.replica.cold().spillWhile(victim.database.database(), () -> exceedsLimit(bytes)));
         if (bytes == 0 && !victims.isEmpty() && largestSleepableBytes() > 0 && sum(StateMemory::stagedBytes) == 0) {
             // The database in use would wake again at once. It counts against the limit, so it cannot grow further.
             victims.removeLast();

@@ -167,6 +167,18 @@ public final class ReplicaColdValues implements ColdStorage {
         return spiller.spill(bytes);
     }
 
+    /** Makes values of a database cold that would otherwise have to sleep, as far as the disk allows. Blocks. */
+    public void spillWhile(int database, BooleanSupplier isNeeded) {
+        try {
+            boolean hasSpilled = true;
+            while (hasSpilled && !isStopped() && canSpill() && isNeeded.getAsBoolean()) {
+                hasSpilled = spiller.spill(database, Spill.BYTES_MAX);
+            }
+        } catch (IOException failed) {
+            LOG.debug("group {}: the values of database {} stay in memory: {}", group, database, failed.toString());
+        }
+    }
+
     /** Makes values of any size and database cold, from feature level 4; for fault injection. Blocks. */
     public void force(BooleanSupplier isChosen) {
         try {
@@ -323,11 +335,14 @@ public final class ReplicaColdValues implements ColdStorage {
                         group,
                         unreadable);
             }
-            unreadableCount = unreadable;
-            if (unreadable == 0) {
+            deleteUnused();
+            // A compaction that lacks disk space, or skips a table in use, finds nothing.
+            if (unreadable > 0 || !folder.hasSuspect()) {
+                unreadableCount = unreadable;
+            }
+            if (unreadableCount == 0) {
                 recoveryPauseNanos = RECOVERY_NANOS;
             }
-            deleteUnused();
         } catch (IOException failed) {
             LOG.warn("group {}: its cold files cannot be compacted: {}", group, FileErrors.text(failed));
         }
@@ -361,7 +376,10 @@ public final class ReplicaColdValues implements ColdStorage {
     }
 
     /** Records an attempt. Each stalls the applier, so the pauses between them grow. */
-    public void recoveryEnded() {
+    public void recoveryEnded(boolean hasSucceeded) {
+        if (hasSucceeded) {
+            unreadableCount = 0;
+        }
         long pauseNanos = recoveryPauseNanos;
         nextRecoveryNanos = node.clock.nanos() + pauseNanos;
         recoveryPauseNanos = Math.min(RECOVERY_NANOS_MAX, 2 * pauseNanos);

@@ -144,7 +144,8 @@ final class SleepOperations {
                     Finding.Severity.CRITICAL,
                     "cold-file-damaged",
                     "cold values that cannot be read: " + unreadable,
-                    "The node keeps asking its peers for a snapshot, so start any that are down. If it has no peer, restore the "
+                    "The node keeps asking its peers for a snapshot, so start any that are down. If it has no peer, restart it, "
+                            + "which rewrites recent values from the log. If damage remains, restore the "
                             + "database from a backup, or overwrite or delete the keys whose reads fail."));
         }
         return found;

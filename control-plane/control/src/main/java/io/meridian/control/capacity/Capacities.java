@@ -19,7 +19,7 @@ public final class Capacities {
     private static final double PRESSURE_STEP = 0.1;
 
     /** Compaction leaves up to half of the cold files as garbage. */
-    private static final int DISK_PER_BYTE = 2;
+    static final int DISK_PER_BYTE = 2;
 
     /** What a disk can hold is rounded down to a multiple of this, so that it rarely changes. */
     private static final long DISK_STEP_BYTES = 256 << 20;

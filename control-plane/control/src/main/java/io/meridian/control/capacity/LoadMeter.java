@@ -7,6 +7,7 @@ import io.meridian.router.Router;
 import io.meridian.router.stats.Traffic;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import io.meridian.store.spill.SpillScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,9 +40,11 @@ final class LoadMeter {
 
     /** Blocks while an entry is applied. */
     NodeLoad measure() {
+        SpillScheduler cold = store.sleep().cold();
         NodeLoad.Builder load = NodeLoad.newBuilder()
                 .setMemoryBytes(store.memoryRules().bytesMax())
-                .setFreeDiskBytes(store.freeBytes())
+                // The databases' demand includes the garbage in cold files.
+                .setFreeDiskBytes(store.freeBytes() + Math.max(0, cold.fileBytes() - cold.coldBytes()))
                 .setCores(Runtime.getRuntime().availableProcessors())
                 .putAllLoads(sample());
         for (Replica replica : store.replicas()) {

@@ -2,6 +2,7 @@
 package io.meridian.control.capacity;
 
 import io.meridian.control.controller.AutomaticChanges;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
@@ -33,7 +34,7 @@ final class Planner {
         this.model = new ClusterModel(load);
     }
 
-    /** Plans up to a number of steps. Replacements are always allowed. */
+    /** Plans up to a number of steps. Replacements need no rest. */
     static RebalancePlan plan(ClusterLoad load, CapacitySettings settings, Predicate<Step> isAllowed, int stepsMax) {
         Planner planner = new Planner(load, settings);
         Optional<String> obstacle = planner.addSteps(isAllowed, stepsMax);
@@ -55,10 +56,13 @@ final class Planner {
     /** Returns what it waits for. */
     private Optional<String> addSteps(Predicate<Step> isAllowed, int stepsMax) {
         Topology topology = load.topology();
+        // No change completes while a group lacks a leader, unless all of that group's regions are down.
+        if (load.leaderless().stream().allMatch(this::isStranded)) {
+            addAll(this::replacement, stepsMax);
+        }
         if (!load.leaderless().isEmpty()) {
             return Optional.of("these groups have no leader: " + load.leaderless());
         }
-        addAll(this::replacement, stepsMax);
         Optional<String> unhealthy = model.nodes()
                 .filter(node -> !node.machine.isReady() && !node.groups.isEmpty())
                 .findFirst()
@@ -71,6 +75,15 @@ final class Planner {
         }
         addAll(new Balancer(model, settings, isAllowed)::next, stepsMax);
         return Optional.empty();
+    }
+
+    private boolean isStranded(GroupId id) {
+        return load.topology()
+                .findGroup(id)
+                .filter(group -> group.isRestricted()
+                        && group.nodes().stream()
+                                .allMatch(node -> load.of(node).down().isPositive()))
+                .isPresent();
     }
 
     private void addAll(Supplier<Optional<Step>> next, int stepsMax) {
@@ -114,6 +127,7 @@ final class Planner {
     private Optional<Step> replacement() {
         return model.nodes()
                 .flatMap(node -> node.groups.stream()
+                        .filter(group -> !load.leaderless().contains(group.id))
                         .filter(group -> isLost(node) || blocksChange(node, group) || mayBePaused(node, group))
                         .flatMap(group -> replace(node, group).stream()))
                 .findFirst();

@@ -42,7 +42,7 @@ record RebalanceOperation(
         if (survey.leaderless().contains(now.metadataGroup().id())) {
             return Outcome.refused("the metadata group " + now.metadataGroup().id() + " has no reachable leader");
         }
-        if (!groups.supportsSurvival()) {
+        if (!groups.hasLevel4()) {
             return Outcome.refused(NEEDS_LEVEL_4);
         }
         Pins pins = new Pins(now);

@@ -119,7 +119,7 @@ public final class Rebalancer implements AutoCloseable {
     /** Call about once a second; does not block. */
     public void tick() {
         Topology now = loader.topology();
-        if ((clock.nanos() - dueNanos >= 0 || (started != null && !now.isChanging())) && groups.supportsSurvival()) {
+        if ((clock.nanos() - dueNanos >= 0 || (started != null && !now.isChanging())) && groups.hasLevel4()) {
             store.replica(now.metadataGroup().id().toString())
                     .ifPresent(replica -> tasks.runWhileLeader("rebalancer", replica, _ -> run()));
         }
@@ -228,7 +228,7 @@ public final class Rebalancer implements AutoCloseable {
                 .distinct();
         return new Preview(
                 now.isRebalancing(),
-                groups.supportsSurvival()
+                groups.hasLevel4()
                         ? Planner.plan(load.with(pins.topology()), settings, _ -> true, PREVIEW_STEPS_MAX)
                         : new RebalancePlan(List.of(), true, Optional.of(RebalanceOperation.NEEDS_LEVEL_4), List.of()),
                 Optional.of(now.record().getChange())

@@ -10,7 +10,7 @@ public enum Resource {
     MEMORY,
     /** Those, and the values that may go cold but are read faster from memory. It may exceed a node's memory. */
     WORKING_SET,
-    /** The bytes of all keys, values and topics. */
+    /** The bytes of all keys, values and topics, and the garbage that cold values may leave. */
     DISK,
     /** Writes a second, and a fraction of the reads. */
     LOAD;

@@ -78,9 +78,10 @@ final class SurveyReader {
                     .forEach(group -> tenants.computeIfAbsent(group.id(), _ -> new ArrayList<>())
                             .add(tenantOf(database, layout, group)));
         }
-        tenants.forEach((group, all) -> {
-            double bytes =
-                    all.stream().mapToDouble(tenant -> tenant.demand().disk()).sum();
+        tenants.keySet().forEach(group -> {
+            double bytes = stored.getOrDefault(group.toString(), Map.of()).values().stream()
+                    .mapToLong(size -> diskBytes(size, 1))
+                    .sum();
             topology.group(group).nodes().forEach(node -> usedDisk.merge(node, bytes, Double::sum));
         });
         Map<NodeId, ClusterLoad.Machine> nodes = new HashMap<>();
@@ -117,6 +118,10 @@ final class SurveyReader {
                         load.getCores() / CORES_PER_GROUP * settings.groupLoadMax());
     }
 
+    private static long diskBytes(StoredDatabase size, int perColdByte) {
+        return size.getPinnedBytes() + perColdByte * size.getOffloadableBytes() + size.getTopicBytes();
+    }
+
     private Tenant tenantOf(Database database, Layout layout, Group group) {
         StoredDatabase size = stored.getOrDefault(group.id().toString(), Map.of())
                 .getOrDefault(database.id(), StoredDatabase.getDefaultInstance());
@@ -134,11 +139,7 @@ final class SurveyReader {
         return new Tenant(
                 database.id(),
                 database.name(),
-                new Resources(
-                        memory,
-                        memory + cached,
-                        (double) size.getPinnedBytes() + size.getOffloadableBytes() + size.getTopicBytes(),
-                        load),
+                new Resources(memory, memory + cached, (double) diskBytes(size, Capacities.DISK_PER_BYTE), load),
                 isMovable,
                 // A group's name may have been reused.
                 layout.fences().stream()

@@ -138,6 +138,11 @@ public final class OnDemandGroups {
 
     /** Whether all nodes understand groups that survive a region. Does not block. */
     public boolean supportsSurvival() {
+        return hasLevel4();
+    }
+
+    /** Whether all nodes support feature level 4. Does not block. */
+    public boolean hasLevel4() {
         return metadataLevel() >= FeatureLevels.LEVEL_4;
     }
 
@@ -345,7 +350,8 @@ public final class OnDemandGroups {
     }
 
     /**
-     * A new cluster's initial groups are on every node. Unless one node can hold the restored groups too, this first reduces them to their regions' replica limits.
+     * A new cluster's initial groups are on every node. Unless one node can hold the restored groups too, this first
+     * reduces them to their regions' replica limits.
      *
      * @return whether restored groups may be added now
      */

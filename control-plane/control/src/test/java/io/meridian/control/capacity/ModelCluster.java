@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,8 @@ final class ModelCluster {
 
     final Map<GroupId, List<Tenant>> tenants = new TreeMap<>();
     final Map<NodeId, Duration> down = new HashMap<>();
+    final Set<NodeId> behind = new HashSet<>();
+    final List<GroupId> leaderless = new ArrayList<>();
     Topology topology;
     private int databases;
 
@@ -94,10 +97,12 @@ final class ModelCluster {
     RebalancePlan plan(int stepsMax) {
         Map<NodeId, ClusterLoad.Machine> nodes = new HashMap<>();
         topology.nodes()
-                .forEach(node ->
-                        nodes.put(node.id(), new ClusterLoad.Machine(new Resources(1, 1, 1, 1), true, Duration.ZERO)));
+                .forEach(node -> nodes.put(
+                        node.id(),
+                        new ClusterLoad.Machine(
+                                new Resources(1, 1, 1, 1), !behind.contains(node.id()), Duration.ZERO)));
         down.forEach((node, time) -> nodes.put(node, new ClusterLoad.Machine(Resources.NONE, false, time)));
-        return Planner.plan(new ClusterLoad(topology, nodes, tenants, List.of()), SETTINGS, _ -> true, stepsMax);
+        return Planner.plan(new ClusterLoad(topology, nodes, tenants, leaderless), SETTINGS, _ -> true, stepsMax);
     }
 
     /** Like the rebalancer, plans again after each step. */

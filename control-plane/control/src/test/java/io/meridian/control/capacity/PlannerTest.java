@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
+import io.meridian.metadata.HostPort;
+import io.meridian.metadata.NodeAddress;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.pin.Pins;
@@ -111,6 +115,37 @@ final class PlannerTest {
         assertThat(cluster.settle().getFirst().description())
                 .isEqualTo("move the replica of group us/0 from us-2 to us-4");
         assertThat(cluster.use(Resource.MEMORY).getMax()).isLessThan(0.5);
+    }
+
+    @Test
+    void aLostRegionDelaysNoReplacementElsewhere() throws Exception {
+        cluster.growTo(4);
+        NodeAddress far = new NodeAddress(new NodeId("eu-1"), new RegionId("eu"), new HostPort("far", 7400));
+        TopologyEdit edit = new TopologyEdit(cluster.topology);
+        edit.addNode(far);
+        cluster.leaderless.add(edit.addGroup(far.region(), List.of(), _ -> true));
+        edit.setRegions(cluster.leaderless.getFirst(), Set.of());
+        cluster.complete(edit);
+        cluster.down.put(far.id(), Duration.ofHours(1));
+        cluster.down.put(node(2), Duration.ofHours(1));
+
+        assertThat(cluster.settle())
+                .map(Step::description)
+                .containsExactly("move the replica of group us/0 from us-2 to us-4");
+    }
+
+    @Test
+    void aLearnerLeavesANodeOnWhichItCannotCatchUp() throws Exception {
+        TopologyEdit edit = new TopologyEdit(cluster.topology);
+        cluster.add(edit.addGroup(REGION, List.of(node(1)), _ -> true), 1, 0.6, 0);
+        cluster.complete(edit);
+        cluster.add(FIRST, 1, 0.6, 0);
+        cluster.growTo(4);
+        cluster.behind.add(node(3));
+
+        assertThat(cluster.settle())
+                .map(Step::description)
+                .containsExactly("move the replica of group us/1 from us-3 to us-4");
     }
 
     @Test

@@ -34,7 +34,7 @@ final class DatabaseEdit {
     private final DatabaseRecord.Builder record;
     private final PlacementRecord promised;
     private final String formerPlan;
-    private final long formerBytes;
+    private final LimitsRecord formerLimits;
     private final PlacementRecord.Builder placement;
     private final LimitsRecord defaults;
     private final Principal caller;
@@ -57,7 +57,7 @@ final class DatabaseEdit {
         this.defaults = defaults;
         this.promised = promised;
         this.formerPlan = before.getPlan();
-        this.formerBytes = before.getLimits().getMemoryBytes();
+        this.formerLimits = before.getLimits();
         this.placement = promised.toBuilder();
         this.record = before.toBuilder();
         this.caller = caller;
@@ -89,21 +89,33 @@ final class DatabaseEdit {
     }
 
     /** The largest memory limit in a region. What was promised there may be kept. */
-    private long bytesMax(Plan plan, String region) {
-        return Math.max(options.bytesMax(plan, region), regionsOf(promised).anyMatch(region::equals) ? formerBytes : 0);
+    private long bytesMax(LimitsRecord limits, String region) {
+        boolean isPromised = regionsOf(promised).anyMatch(region::equals) && !turnsColdValuesOff(limits);
+        return Math.max(options.bytesMax(limits, region), isPromised ? formerLimits.getMemoryBytes() : 0);
     }
 
-    /** Only an operator may promise more than the hardware holds. */
+    private boolean turnsColdValuesOff(LimitsRecord limits) {
+        return DatabaseOptions.mayGoCold(formerLimits) && !DatabaseOptions.mayGoCold(limits);
+    }
+
+    /** Only an operator may promise more than the hardware holds, and nobody lowers a cache's limit by accident. */
     private void requireCapacity() {
-        Plan plan = options.plans().find(record.getPlan()).orElse(null);
-        if (plan == null || caller.isOperator()) {
+        LimitsRecord limits = record.getLimits();
+        long bytes = limits.getMemoryBytes();
+        if (turnsColdValuesOff(limits)
+                && !record.getEvictionPolicy().isEmpty()
+                && Math.min(bytes, formerLimits.getMemoryBytes()) > defaults.getMemoryBytes()) {
+            throw ApiErrors.invalid("without cold values the database holds " + defaults.getMemoryBytes()
+                    + " bytes, and evicts the rest: confirm by setting 'limits.memory_bytes' to at most that");
+        }
+        if (options.plans().find(record.getPlan()).isEmpty() || caller.isOperator()) {
             return;
         }
-        long bytes = record.getLimits().getMemoryBytes();
         for (String region : regionsOf(placement.build()).toList()) {
-            if (bytes > bytesMax(plan, region)) {
+            if (bytes > bytesMax(limits, region)) {
                 throw ApiErrors.forbidden(
-                        "region " + region + " can hold a database of " + bytesMax(plan, region) + " bytes, not of "
+                        "region " + region + " can hold a database of " + bytesMax(limits, region) + " bytes"
+                                + (DatabaseOptions.mayGoCold(limits) ? "" : " without cold values") + ", not of "
                                 + bytes + ": choose a smaller plan or 'limits.memory_bytes', or ask an operator");
             }
         }
@@ -251,7 +263,7 @@ final class DatabaseEdit {
                     .setLimits(options.limitsOf(
                             plan,
                             regionsOf(placement.build())
-                                    .mapToLong(region -> bytesMax(plan, region))
+                                    .mapToLong(region -> bytesMax(plan.limits(), region))
                                     .min()
                                     .orElseThrow()));
             changed.add("plan " + plan.name());

@@ -20,11 +20,13 @@ public record DatabaseOptions(
                 .toList();
     }
 
-    /** The largest memory limit that a database on a plan may be promised in a region. */
-    long bytesMax(Plan plan, String region) {
-        return capacities.databaseBytesMax(
-                new RegionId(region),
-                !plan.limits().hasColdValues() || plan.limits().getColdValues());
+    /** The largest memory limit that a database with these other limits may be promised in a region. */
+    long bytesMax(LimitsRecord limits, String region) {
+        return capacities.databaseBytesMax(new RegionId(region), mayGoCold(limits));
+    }
+
+    static boolean mayGoCold(LimitsRecord limits) {
+        return !limits.hasColdValues() || limits.getColdValues();
     }
 
     /** A plan's limits where at most this much may be promised. The default plan shrinks, so that it always works. */

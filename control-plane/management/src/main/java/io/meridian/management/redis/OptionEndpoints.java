@@ -85,7 +85,7 @@ public final class OptionEndpoints {
         List<PlanOption> offered = new ArrayList<>();
         for (Plan plan : options.plansFor(call.principal())) {
             long bytesMax = regions.stream()
-                    .mapToLong(region -> options.bytesMax(plan, region))
+                    .mapToLong(region -> options.bytesMax(plan.limits(), region))
                     .max()
                     .orElseThrow();
             LimitsRecord limits = options.limitsOf(plan, bytesMax);

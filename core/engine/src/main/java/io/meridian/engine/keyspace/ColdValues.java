@@ -189,7 +189,17 @@ public final class ColdValues {
      * go cold. A state has one spill at a time.
      */
     public Optional<Spill> beginSpill(long bytes) {
-        return tables(owner -> owner.spillableBytes > 0).stream()
+        return beginSpill(owner -> owner.spillableBytes > 0, bytes);
+    }
+
+    /** The same for one database, even if it could sleep instead. */
+    public Optional<Spill> beginSpill(int database, long bytes) {
+        return beginSpill(
+                owner -> owner.id == database && owner.isColdEnabled && owner.eligibleBytes > owner.coldBytes, bytes);
+    }
+
+    private Optional<Spill> beginSpill(Predicate<DatabaseKeys> which, long bytes) {
+        return tables(which).stream()
                 .filter(this::maySwapIn)
                 .max(Comparator.comparingLong(table -> table.keys.cold.eligibleBytes() - table.keys.cold.coldBytes()))
                 .map(table -> new Spill(this, table, spilling, Spill.leastRecentlyUsed(table.keys, bytes)));

@@ -140,6 +140,11 @@ public interface KeyspaceView {
 
     boolean exists(Bytes key);
 
+    /** Like {@link #exists}, and counts as a use of the key. */
+    default boolean touch(Bytes key) {
+        return find(key).isPresent();
+    }
+
     /** A key's expiry in group time; {@link #NEVER} if it has none, and empty if the key is missing. */
     java.util.OptionalLong expiryOf(Bytes key);
 

@@ -60,7 +60,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private boolean sawSleeper;
     private boolean mustBeShort;
     private long shortMax = GroupKeys.SHORT_WORK_MAX;
-    private boolean exposesAccessStats;
+    private boolean isQuery;
     private boolean suppressesKeyMiss;
     private long workUnits;
     private int hits;
@@ -252,9 +252,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         return work;
     }
 
-    /** Exposes this node's access statistics; only for queries outside a log entry. */
+    /** Marks a query outside a log entry, which sees this node's access statistics and warms no value. */
     public NumberedView withAccessStats() {
-        root.exposesAccessStats = true;
+        root.isQuery = true;
         return this;
     }
 
@@ -479,7 +479,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** Whether every replica runs this view's command, as part of an entry. */
     private boolean isReplicated() {
-        return !root.exposesAccessStats;
+        return !root.isQuery;
     }
 
     private @Nullable Value valueOf(@Nullable Object slot) {
@@ -503,7 +503,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public Optional<KeyAccess> accessOf(Bytes key) {
         return slotOf(key) == null
                 ? Optional.empty()
-                : Optional.of(root.exposesAccessStats ? held().accessOf(key) : KeyAccess.HIDDEN);
+                : Optional.of(root.isQuery ? held().accessOf(key) : KeyAccess.HIDDEN);
     }
 
     @Override
@@ -667,12 +667,18 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     /** Like {@link #slotOf}, and records the access for LRU and LFU. In an entry it warms the value. */
     final @Nullable Object slotToUse(Bytes key) {
         NumberedKeys held = heldFor(key);
-        Object slot = held.findAndTouch(
-                key, held.isLfu() ? seed() : 0, root.exposesAccessStats ? number : AccessStamps.IN_ENTRY);
-        if (slot == null || isSlotExpired(slot)) {
-            return null;
-        }
-        return isReplicated() ? warmed(held, key, slot) : slot;
+        Object slot = touched(held, key);
+        return slot != null && isReplicated() ? warmed(held, key, slot) : slot;
+    }
+
+    @Override
+    public boolean touch(Bytes key) {
+        return counted(key, touched(heldFor(key), key)) != null;
+    }
+
+    private @Nullable Object touched(NumberedKeys held, Bytes key) {
+        Object slot = held.findAndTouch(key, held.isLfu() ? seed() : 0, root.isQuery ? number : AccessStamps.IN_ENTRY);
+        return slot == null || isSlotExpired(slot) ? null : slot;
     }
 
     /** Charges an entry for a value, and warms it unless readers are admitted. */

@@ -208,7 +208,9 @@ public final class Residency {
     }
 
     private static @Nullable Candidate candidateOf(DatabaseKeys keys) {
-        return keys.sleepableBytes == 0 ? null : new Candidate(keys.id, keys.bytes, keys.usedMillis, keys.isUnused);
+        return keys.sleepableBytes == 0
+                ? null
+                : new Candidate(keys.id, keys.sleepableBytes, keys.usedMillis, keys.isUnused);
     }
 
     /** Visits the resident databases that may sleep now. */

@@ -89,8 +89,7 @@ public final class KeyCommands {
     /** TOUCH, which replies like EXISTS but also counts as an access to the keys. */
     private static Query touch(Args args) {
         List<Bytes> names = args.bytesFrom(1);
-        return keys -> Reply.Int.of(
-                names.stream().filter(key -> keys.find(key).isPresent()).count());
+        return keys -> Reply.Int.of(names.stream().filter(keys::touch).count());
     }
 
     private static Query type(Args args) {
