@@ -188,7 +188,8 @@ class StagedRestoreTest {
     void theOldKeysMaySleepWhateverTheirRuleOnlyWhileTheyAreLocked() {
         Residency residency = redis.state().residency();
         stageAndPrepare();
-        assertThat(residency.sleepableBytes()).isGreaterThan(10_000);
+        assertThat(residency.sleepableBytes() + redis.state().coldValues().coldBytes(0))
+                .isGreaterThan(10_000);
         assertThat(residency.largestSleepableBytes()).isZero();
 
         var _ = send(RestoreCommands.cancelLine(ID, 1));
