@@ -37,6 +37,8 @@ function percent(now: number, planned: number): string {
 
 function Plan({ capacity }: { capacity: Capacity }): ReactNode {
   const { rebalancing, steps, complete, in_progress, waits_for, failure, pinned } = capacity;
+  const isFull =
+    complete && capacity.nodes.some(({ planned }) => Math.max(planned.memory, planned.disk, planned.load) > 0.8);
   return (
     <Card
       title="Rebalancer"
@@ -61,6 +63,7 @@ function Plan({ capacity }: { capacity: Capacity }): ReactNode {
       {!complete && <p>More steps may follow.</p>}
       {waits_for !== undefined && <Notice tone="warning">It waits, because {waits_for}.</Notice>}
       {steps.length === 0 && waits_for === undefined && <p>No step would improve the balance.</p>}
+      {isFull && <Notice tone="warning">A node stays above 80%. Add nodes, or use larger ones.</Notice>}
       {pinned.length > 0 && <p className="muted">Pinned: {pinned.join(", ")}.</p>}
     </Card>
   );
@@ -76,7 +79,11 @@ export function CapacityView(): ReactNode {
     <QueryView query={query} what="the capacity">
       {(capacity) => (
         <>
-          <Card title="Utilization" description="Now, and after the planned steps." isFlush>
+          <Card
+            title="Utilization"
+            description="Of the responding nodes: now, and after the planned steps. The working set includes values that can go to disk, so it may exceed 100%."
+            isFlush
+          >
             <Table label="Utilization">
               <thead>
                 <tr>

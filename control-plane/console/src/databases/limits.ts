@@ -8,6 +8,8 @@ export interface Limit {
   /** The unit in which it is entered, and how many of the API's units that is. */
   unit?: { name: string; factor: number };
   format: (value: number) => string;
+  /** Whether it is only on or off. */
+  isSwitch?: boolean;
   /** What 0 means, if it is allowed. */
   zero?: string;
   /** What applies if it is not set. */
@@ -47,10 +49,11 @@ export const LIMITS: readonly Limit[] = [
   },
   {
     field: "cold_values",
-    label: "Cold values on disk (1 for on)",
+    label: "Cold values on disk",
+    isSwitch: true,
     format: () => "On",
     zero: "Off",
-    unset: "If larger than a node",
+    unset: "On if the limit exceeds a node’s memory",
   },
 ];
 

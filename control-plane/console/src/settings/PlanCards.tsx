@@ -95,6 +95,22 @@ export function LimitsCard(): ReactNode {
         <div className="grid settings-limits">
           {LIMITS.map((limit) => {
             const text = form.values[limit.field] ?? "";
+            if (limit.isSwitch) {
+              const values = database.limits[limit.field] === undefined ? [undefined, 1, 0] : [1, 0];
+              return (
+                <Select
+                  key={limit.field}
+                  label={limit.label}
+                  hint="Only values of 256 bytes to 1 MiB go to disk."
+                  options={values.map((value) => ({
+                    value: limitText(limit, value),
+                    label: value === undefined ? "Automatic" : describeLimit(limit, value),
+                  }))}
+                  value={text}
+                  onChange={(value) => form.set({ [limit.field]: value })}
+                />
+              );
+            }
             return (
               <TextField
                 key={limit.field}

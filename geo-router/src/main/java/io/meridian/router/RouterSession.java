@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Clients;
 import io.meridian.engine.command.CommandDiagnostics;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Denial;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
@@ -39,6 +40,7 @@ import io.meridian.router.session.Login;
 import io.meridian.router.session.NewPasswords;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
+import io.meridian.router.session.RemoteCounts;
 import io.meridian.router.session.SessionParts;
 import io.meridian.router.session.Transactions;
 import io.meridian.router.session.WakeWait;
@@ -49,6 +51,7 @@ import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.stats.Traffic;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +72,7 @@ public final class RouterSession implements Session {
     private final Connection connection;
     private final ClientState clientState;
     private final Routing routing;
+    private final RemoteCounts remoteCounts;
     private final ReadConsistency consistency;
     private final Login login;
     private final Reads reads;
@@ -135,6 +139,7 @@ public final class RouterSession implements Session {
                 new BlockingCommands(parts, login, order, reads, writes, groups, node.awaitedKeys(), () -> isKilled);
         this.transactions = new Transactions(this, parts, login, order, reads, writes);
         LocalCommands localCommands = new LocalCommands(this, parts, order, writes, transactions, node.remotes());
+        this.remoteCounts = new RemoteCounts(parts, transactions, groups.reader());
         this.dispatcher = new Dispatcher(
                 parts,
                 new Dispatcher.Checks(
@@ -142,7 +147,8 @@ public final class RouterSession implements Session {
                         new NewPasswords(parts, login, credentials.sasl()),
                         order,
                         sessions.rules().pauses(),
-                        new WakeWait(parts, transactions, groups.peers()::call)),
+                        new WakeWait(parts, transactions, groups.peers()::call),
+                        remoteCounts),
                 new Dispatcher.Runners(reads, writes, blocked, localCommands, transactions));
         this.edge = new EdgeCommands(node.edge(), this, parts, login, order, dispatcher::offer);
 
@@ -528,6 +534,11 @@ public final class RouterSession implements Session {
         if (login.isAuthenticated()) {
             routing.inspect(at);
         }
+    }
+
+    @Override
+    public List<DatabaseCounts> remoteCounts() {
+        return login.isAuthenticated() ? remoteCounts.counts() : List.of();
     }
 
     @Override

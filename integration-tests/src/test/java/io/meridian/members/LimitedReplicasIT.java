@@ -66,6 +66,12 @@ final class LimitedReplicasIT {
             readsAndTransactionsWork(cluster, withoutReplica, home);
             listenersMissNothing(cluster, withoutReplica, home);
             usersAreKnown(cluster, withoutReplica, home);
+            try (Client client = cluster.client(withoutReplica)) {
+                Await.until("INFO counts the upstream's keys", () -> {
+                    List<String> replies = client.pipeline(List.of("DBSIZE", "INFO keyspace"));
+                    return replies.getLast().contains("db0:keys=" + replies.getFirst() + ",");
+                });
+            }
             assertThat(operator.runUntilDone(withoutReplica, "verify?run=1&dry-run"))
                     .contains("would do that for group us/0");
             assertThat(operator.runUntilDone(withoutReplica, "verify?run=1&group=us/0"))

@@ -150,6 +150,17 @@ final class ColdStoreTest {
     }
 
     @Test
+    @Tag("long")
+    void aLogIsReplayedWithinTheLimitAfterTheSettingIsTurnedOff() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.crash("a");
+            cluster.setUp(_ -> {});
+
+            assertValues(cluster.start("a").replica(), "");
+        }
+    }
+
+    @Test
     void aLaggingReplicaReceivesTheFilesWithTheSnapshot() throws Exception {
         try (StoreCluster cluster = filled(List.of("a"), List.of("far"))) {
             cluster.stop("far");

@@ -36,6 +36,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -225,8 +226,14 @@ final class FailedOverMoveIT {
                 holds.complete(true);
                 proceeds.join();
             });
-            operator.post("ap-1", MOVE + "eu/0&run=1");
-            Await.until("the switch is next", holds::isDone);
+            // The move is refused until its target has the source's feature level, and a leader.
+            AtomicReference<String> outcome = new AtomicReference<>("");
+            Await.until(() -> "the switch is next: " + outcome.get(), () -> {
+                if (cluster.node("ap-1").topology().move().isEmpty()) {
+                    outcome.set(operator.post("ap-1", MOVE + "eu/0&run=1").body());
+                }
+                return holds.isDone();
+            });
             cluster.stop("us-1");
             if (!hasSwitched) {
                 cluster.kill("ap-1");

@@ -207,9 +207,7 @@ public final class Evictions {
             if (!canEvict && group.featureLevel() >= FeatureLevels.LEVEL_4) {
                 limitOverdraft(database, used.pinnedBytes(), left, sections);
             }
-            if (needsLoadLimit(group, database)) {
-                sections.add(new Section.LoadLimit(database, LoadBudget.BYTES_MAX));
-            }
+            limitLoads(group, database, sections);
             if (isFull && memory.bytesUntilOverdrawn(database, used, freeBytes()) < 0) {
                 sections.add(new Section.Overdrawn(database));
                 if (group.featureLevel() >= FeatureLevels.LEVEL_2 && memory.hasReserve(database, used, freeBytes())) {
@@ -220,11 +218,13 @@ public final class Evictions {
         return !canEvict || left + slack >= bytes;
     }
 
-    /** Whether a database may have more cold values, on some replica, than one command may bring into memory. */
-    private boolean needsLoadLimit(GroupState group, int database) {
+    /** Marks a database that has cold values on some replica, and bounds those that one command brings into memory. */
+    private void limitLoads(GroupState group, int database, List<Section> sections) {
         long offloadable = group.coldValues().offloadableBytes(database);
-        return offloadable > LoadBudget.BYTES_MAX
-                && (group.coldValues().coldBytes(database) > 0 || offloadable > freeBytes());
+        if (group.coldValues().coldBytes(database) > 0 || offloadable > Math.max(0, freeBytes())) {
+            sections.add(new Section.LoadLimit(
+                    database, offloadable > LoadBudget.BYTES_MAX ? LoadBudget.BYTES_MAX : Long.MAX_VALUE));
+        }
     }
 
     /** The greatest part of any evicting database's free memory and slack that these writes take. */

@@ -3,6 +3,7 @@ package io.meridian.server.info;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.router.ClientStats;
 import io.meridian.store.Replica;
@@ -81,7 +82,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         return "maxmemory_share:" + fairShares.shareOf(database).orElse(0L);
     }
 
-    static void addScripts(List<String> lines, DatabaseReport.Scripts scripts) {
+    static void addScripts(List<String> lines, DatabaseCounts.Scripts scripts) {
         // An interpreter exists only while its script runs.
         addLines(lines, "used_memory_lua", 0);
         lines.add("used_memory_vm_eval:0");

@@ -121,7 +121,14 @@ final class Planner {
             return "node " + node.id + " is starting, is catching up, or has a stopped replica";
         }
         return "node " + node.id + " does not respond"
-                + (isLost(node) ? ", and no other node of " + node.region + " can take all of its replicas" : "");
+                + (isLost(node)
+                        ? ", and no other node of " + node.region + " can take all of its replicas"
+                        : node.isPinned || settings.replaceAfter().isZero()
+                                ? ""
+                                : "; it counts as lost in "
+                                        + settings.replaceAfter()
+                                                .minus(node.machine.down())
+                                                .toSeconds() + " s");
     }
 
     private Optional<Step> replacement() {

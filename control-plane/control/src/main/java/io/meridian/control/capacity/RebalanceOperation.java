@@ -29,6 +29,8 @@ record RebalanceOperation(
         Catalog catalog) {
     static final String NEEDS_LEVEL_4 = "the rebalancer needs feature level 4: see 'admin upgrade'";
 
+    private static final double NEARLY_FULL = 0.8;
+
     Outcome run(Operation.Request request) {
         boolean turnsOn = !request.has("off") && !request.has("pin") && !request.has("unpin");
         if (turnsOn && request.isDryRun()) {
@@ -115,7 +117,10 @@ record RebalanceOperation(
         } else if (plan.waitsFor().isPresent()) {
             lines.add("it waits, because " + plan.waitsFor().get());
         } else if (plan.steps().isEmpty()) {
-            lines.add("no step would improve the balance");
+            boolean isFull = plan.nodes().stream()
+                    .map(RebalancePlan.NodeUse::now)
+                    .anyMatch(use -> Math.max(use.memory(), Math.max(use.disk(), use.load())) > NEARLY_FULL);
+            lines.add("no step would improve the balance" + (isFull ? ": add nodes, or use larger ones" : ""));
         }
         if (!preview.pinned().isEmpty()) {
             lines.add("pinned: " + String.join(", ", preview.pinned()));

@@ -30,14 +30,14 @@ public final class FairShareCheck {
         if (holders.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Finding(
-                        Severity.WARNING,
-                        "memory-share",
-                        "its " + MachineChecks.size(store.memoryRules().bytesMax())
-                                + " for keys are nearly full, so the largest databases get OOM: "
-                                + String.join(", ", holders),
-                        "Smaller databases keep the room that is left. Raise maxmemory and the heap on all nodes, or have "
-                                + "the owners remove keys or turn on eviction. Keep the plans' memory limits below maxmemory."));
+        return Optional.of(new Finding(
+                Severity.WARNING,
+                "memory-share",
+                "its " + MachineChecks.size(store.memoryRules().bytesMax())
+                        + " for keys are nearly full, so the largest databases get OOM: "
+                        + String.join(", ", holders),
+                "Smaller databases keep the room that is left. Raise maxmemory and the heap on all nodes, or have "
+                        + "the owners remove keys or turn on eviction. More nodes help if several databases are large."
+                        + " Keys, and values under 256 bytes or over 1 MiB, never go cold."));
     }
 }

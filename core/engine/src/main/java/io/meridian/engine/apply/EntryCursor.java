@@ -160,7 +160,7 @@ public final class EntryCursor {
                         yield NONE;
                     }
                     case Section.LoadLimit limit -> {
-                        state.coldValues().budget().setLimit(limit.database(), limit.bytes());
+                        state.coldValues().applyLoadLimit(limit.database(), limit.bytes());
                         yield NONE;
                     }
                     case Section.MemoryCeiling all

@@ -6,6 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.pubsub.Topic;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,18 @@ public interface Session {
      * <p>The view may be used without the group's lock, so read only sizes and other counters from it, never keys.
      */
     void readCounters(Consumer<KeyspaceView> at);
+
+    /** The sizes of the session's database, including groups of which this node has no replica. */
+    default DatabaseCounts counts() {
+        List<DatabaseCounts> parts = new ArrayList<>(remoteCounts());
+        readCounters(view -> parts.add(DatabaseCounts.of(view)));
+        return parts.stream().reduce(DatabaseCounts.NONE, DatabaseCounts::plus);
+    }
+
+    /** What other nodes have reported about those groups, for the current command. */
+    default List<DatabaseCounts> remoteCounts() {
+        return List.of();
+    }
 
     /** RESET: returns the connection to its initial state and keeps it open. */
     void reset();

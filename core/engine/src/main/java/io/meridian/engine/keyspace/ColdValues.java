@@ -69,6 +69,19 @@ public final class ColdValues {
         return account.isEnabled(database);
     }
 
+    /**
+     * Applies the limit that a leader logs for a database whose values need the disk. They may then go cold here too,
+     * until the next review, although the setting may have been turned off since. Needs the exclusive lock.
+     */
+    public void applyLoadLimit(int database, long bytes) {
+        budget.setLimit(database, bytes);
+        DatabaseKeys keys = databases.find(database);
+        if (keys != null && !keys.isColdEnabled) {
+            keys.isColdEnabled = true;
+            databases.residency.recount(keys);
+        }
+    }
+
     /** The part of the memory account that is in cold values. */
     public long coldBytes() {
         return account.coldBytes();

@@ -22,6 +22,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.KeySpec;
@@ -60,6 +61,14 @@ public final class MeridianCommands {
             UsageCommands.USAGE,
             UsageCommands.USED,
             UsageCommands.USAGE_OF,
+            MERIDIAN.read(
+                            "MERIDIAN|COUNTS",
+                            2,
+                            KeySpec.NONE,
+                            "0.4.0",
+                            _ -> keys -> DatabaseCounts.of(keys).toReply(),
+                            INTERNAL)
+                    .atLevel(FeatureLevels.LEVEL_4),
             MERIDIAN.local("MERIDIAN|HELP", 2, SINCE, _ -> _ -> help(), NEEDS_CONNECTION, LOADING, STALE));
 
     private MeridianCommands() {}
