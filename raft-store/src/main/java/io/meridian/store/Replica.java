@@ -54,6 +54,7 @@ import io.meridian.store.raft.RaftMember;
 import io.meridian.store.raft.SnapshotOffers;
 import io.meridian.store.raft.SnapshotRecovery;
 import io.meridian.store.raft.SnapshotSchedule;
+import io.meridian.store.raft.ValueRepair;
 import io.meridian.store.read.FreshnessAnswers;
 import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
@@ -259,7 +260,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
                 context, group, state, freshness, clock, members, offline, readIndexes, newest, counters);
         this.offers = new SnapshotOffers(
                 context, folder, sleep, snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
-        sleep.cold().isOnlyReplica(() -> membership().nodes().size() == 1);
+        sleep.cold().repairFrom(new ValueRepair(context, this::membership, sleep, snapshots));
         applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
         sleep.resignWith(this::stepDown);
     }

@@ -21,12 +21,15 @@ import io.meridian.proto.SleepFileRequest;
 import io.meridian.proto.SnapshotChunk;
 import io.meridian.proto.SnapshotRequest;
 import io.meridian.proto.StorePeerGrpc;
+import io.meridian.proto.ValueAnswer;
+import io.meridian.proto.ValueRequest;
 import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.eviction.PeerMemory;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.membership.JoinClient;
 import io.meridian.store.peer.PeerGuard;
 import io.meridian.store.peer.PeerIdentity;
+import io.meridian.store.raft.ValueRepair;
 import io.meridian.store.segment.repair.SegmentServer;
 import io.meridian.store.time.WallClocks;
 import io.meridian.time.NodeClock;
@@ -154,6 +157,13 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                     answer.onNext(chunk);
                     answer.onCompleted();
                 }));
+    }
+
+    @Override
+    public void readValue(ValueRequest request, StreamObserver<ValueAnswer> answer) {
+        replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
+                .ifPresent(replica ->
+                        send(ValueRepair.serve(request, replica.sleep().cold()), answer));
     }
 
     @Override

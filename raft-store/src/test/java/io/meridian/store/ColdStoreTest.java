@@ -3,8 +3,10 @@ package io.meridian.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.backup.Backup;
 import io.meridian.store.backup.BackupPolicy;
@@ -21,11 +23,15 @@ import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.spill.SpillScheduler;
 import io.meridian.testkit.Await;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -33,8 +39,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A database of 10 MB on nodes with 2 MiB of memory. */
 final class ColdStoreTest {
@@ -175,25 +179,54 @@ final class ColdStoreTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag("long")
-    void aReplicaWithADamagedValueContinuesFromAPeersSnapshot(boolean isFoundByWrite) throws Exception {
+    void aReplicaWhoseWriteNeedsADamagedValueContinuesFromAPeersSnapshot() throws Exception {
         try (StoreCluster cluster = filled(List.of("a", "b", "c"), List.of())) {
             cluster.compactLog();
             String node = cluster.leaderName();
             Replica damaged = cluster.replica(node);
             damage(cluster, node);
 
-            if (isFoundByWrite) {
-                forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
-            } else {
-                assertThat(unreadableKeys(damaged)).isNotEmpty();
-            }
+            forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
 
             Await.until("it loads a snapshot", () -> damaged.counters().snapshotsLoaded() > 0 && damaged.isServing());
             cluster.awaitEqualDigests();
-            assertValues(damaged, isFoundByWrite ? "x" : "");
+            assertValues(damaged, "x");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void replicasThatAreAllDamagedInDifferentPlacesRepairEachOther() throws Exception {
+        List<String> nodes = List.of("a", "b", "c");
+        try (StoreCluster cluster = filled(nodes, List.of())) {
+            nodes.forEach(node -> cluster.replica(node).sleep().cold().force(() -> true));
+            cluster.compactLog();
+            for (String node : nodes) {
+                Bytes key = Bytes.of("k" + nodes.indexOf(node));
+                ColdRecord record = cluster.replica(node)
+                        .state()
+                        .read(group -> Objects.requireNonNull(group.coldValues().stubOf(0, 0, key)))
+                        .record();
+                try (FileChannel file = FileChannel.open(
+                        cluster.groupDirectoryOf(node).resolve("cold").resolve(ColdFile.nameOf(record.file())),
+                        StandardOpenOption.WRITE)) {
+                    file.write(ByteBuffer.allocate(8), record.offset());
+                }
+            }
+            nodes.forEach(
+                    node -> assertThat(unreadableKeys(cluster.replica(node))).containsExactly(nodes.indexOf(node)));
+
+            Await.until(
+                    "all are repaired",
+                    () -> nodes.stream()
+                            .allMatch(node ->
+                                    unreadableKeys(cluster.replica(node)).isEmpty()));
+
+            forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
+            cluster.awaitEqualDigests();
+            nodes.forEach(node -> assertValues(cluster.replica(node), "x"));
         }
     }
 

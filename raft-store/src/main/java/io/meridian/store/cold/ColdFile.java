@@ -57,7 +57,7 @@ public final class ColdFile {
         }
     }
 
-    static int checksumOf(Bytes bytes) {
+    public static int checksumOf(Bytes bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.array(), bytes.offset(), bytes.length());
         return (int) crc.getValue();

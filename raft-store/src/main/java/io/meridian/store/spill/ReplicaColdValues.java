@@ -6,9 +6,11 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.keyspace.Spill;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
+import io.meridian.store.cold.ColdFile;
 import io.meridian.store.cold.ColdFolder;
 import io.meridian.store.cold.Spiller;
 import io.meridian.store.common.Callbacks;
@@ -21,6 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,6 +50,9 @@ public final class ReplicaColdValues implements ColdStorage {
     private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long RECOVERY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
+    /** A compaction fetches values from peers for about this long, because an applier may wait for it. */
+    private static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     /** Files are scrubbed at 4 MB a second, and each at most once a minute. */
     private static final long SCRUB_NANOS_PER_BYTE = 250;
 
@@ -61,7 +68,7 @@ public final class ReplicaColdValues implements ColdStorage {
     // Held while a snapshot is loaded, whose files the state does not refer to yet, and while files are deleted.
     private final ReentrantLock loading = new ReentrantLock();
     private final AtomicBoolean isMaintaining = new AtomicBoolean();
-    private volatile BooleanSupplier isOnlyReplica = () -> false;
+    private volatile @Nullable Peers peers;
     private volatile boolean isClosed;
     private volatile long unreadableCount;
     private volatile long nextMaintenanceNanos;
@@ -70,6 +77,19 @@ public final class ReplicaColdValues implements ColdStorage {
     // Used by the maintenance only.
     private final Queue<Long> unscrubbed = new ArrayDeque<>();
     private long nextScrubNanos;
+    private long fetchingSinceNanos;
+    private boolean hasFetched;
+
+    /** The group's other replicas. */
+    public interface Peers {
+        List<String> nodes();
+
+        /** Blocks for a second at most; empty if the node does not send that version. */
+        Optional<Bytes> fetch(String node, ValueVersion value);
+
+        /** Replaces this replica's snapshot soon. It links a damaged file, so no peer could load it. */
+        void renewSnapshot();
+    }
 
     /** Keeps all files until the same thread closes it. */
     public interface Hold extends AutoCloseable {
@@ -98,6 +118,7 @@ public final class ReplicaColdValues implements ColdStorage {
         this.nextMaintenanceNanos = node.clock.nanos();
         this.nextRecoveryNanos = nextMaintenanceNanos;
         this.nextScrubNanos = nextMaintenanceNanos;
+        this.fetchingSinceNanos = nextMaintenanceNanos - RECOVERY_NANOS;
     }
 
     /** Deletes the files of an earlier run, and starts to serve the state. */
@@ -124,14 +145,38 @@ public final class ReplicaColdValues implements ColdStorage {
         node.replicas.remove(this);
     }
 
-    /** Sets how it learns that its group has no other replica, from which it could differ. */
-    public void isOnlyReplica(BooleanSupplier condition) {
-        isOnlyReplica = condition;
+    /** Call it before Raft starts. */
+    public void repairFrom(Peers others) {
+        peers = others;
+    }
+
+    @Override
+    public Optional<Bytes> fetchCopy(ValueVersion value, ColdRecord record) {
+        if (node.clock.nanos() - fetchingSinceNanos >= RECOVERY_NANOS) {
+            fetchingSinceNanos = node.clock.nanos();
+        }
+        Peers others = peers;
+        if (others == null || node.clock.nanos() - fetchingSinceNanos > FETCH_NANOS) {
+            return Optional.empty();
+        }
+        Optional<Bytes> copy = others.nodes().stream()
+                .flatMap(peer -> others.fetch(peer, value).stream())
+                .filter(bytes -> bytes.length() == record.length() && ColdFile.checksumOf(bytes) == record.checksum())
+                .findFirst();
+        hasFetched |= copy.isPresent();
+        return copy;
+    }
+
+    /** Answers a peer's {@link Peers#fetch}, on another thread. */
+    public CompletableFuture<Optional<Bytes>> serve(ValueVersion value) {
+        return CompletableFuture.supplyAsync(
+                () -> state.read(held -> held.coldValues().encoded(value)), node.queryReaders);
     }
 
     @Override
     public boolean skipsUnreadable(ColdValueException failure) {
-        boolean skips = node.skipsUnreadable && isOnlyReplica.getAsBoolean();
+        Peers others = peers;
+        boolean skips = node.skipsUnreadable && others != null && others.nodes().isEmpty();
         if (skips) {
             LOG.error(
                     "group {}: a command of entry {} is skipped: {}",
@@ -329,6 +374,11 @@ public final class ReplicaColdValues implements ColdStorage {
             deleteUnused();
             scrub();
             long unreadable = spiller.compact(() -> !isStopped() && node.disk.hadSpaceFor(Spill.BYTES_MAX));
+            if (hasFetched) {
+                hasFetched = false;
+                LOG.warn("group {}: damaged cold values were replaced with a peer's copies", group);
+                Objects.requireNonNull(peers).renewSnapshot();
+            }
             if (unreadable > 0 && unreadableCount == 0) {
                 LOG.error(
                         "group {}: {} cold values cannot be read, so this replica needs a peer's snapshot",

@@ -61,8 +61,8 @@ public final class MoveSourceReplica {
 
     /** The part of those bytes that a copy needs in memory, because it cannot be cold. */
     public long pinnedBytes(int database) {
-        return state.read(
-                group -> group.memoryBytes(database) - group.coldValues().offloadableBytes(database));
+        return state.read(group -> group.memoryBytes(database)
+                - (group.coldValues().isEnabled(database) ? group.coldValues().offloadableBytes(database) : 0));
     }
 
     /** The counters of the database's topics in this group, whether or not the group serves them. */

@@ -42,6 +42,14 @@ record ChangeKey(ChangeKind kind, List<String> arguments) {
         return pins.topology();
     }
 
+    /** Whether this kind of change chooses a place, which {@link #pinChoices} pins only if something changes. */
+    boolean choosesPlace() {
+        return switch (kind) {
+            case MOVE_DATABASE, MOVE_PREFIX, PROMOTE, PROMOTE_IN_GROUP, DEMOTE, DEMOTE_IN_GROUP, SET_VOTERS -> true;
+            default -> false;
+        };
+    }
+
     /** Returns the topology with this key stored in its current change. */
     Topology storedIn(Topology topology) {
         TopologyRecord.Builder record = topology.record().toBuilder();

@@ -292,6 +292,9 @@ record TopologyChanges(MetadataLoader loader) {
                 && replicaReports.topology().move().isEmpty();
         String reason =
                 hasNoMoveToCancel ? "no move is in progress" : "no change is needed to " + changeRequest.description();
+        if (replicaReports.topology().isRebalancing() && changeRequest.key().choosesPlace()) {
+            reason += ". This pins nothing: use 'admin rebalance --pin' to keep it so";
+        }
         return replicaReports.leaderOf(metadataGroup).isPresent()
                 ? Outcome.done(reason)
                 : Outcome.refused(reason + " as far as this node knows, but its topology may be stale: group "

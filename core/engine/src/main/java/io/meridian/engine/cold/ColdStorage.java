@@ -6,6 +6,7 @@ import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A replica's disk, cache and policy for cold values. No result of an entry may depend on it. */
@@ -42,6 +43,11 @@ public interface ColdStorage extends ColdSource {
     /** Whether the disk takes more values now. Called under the group's lock. */
     default boolean canSpill() {
         return true;
+    }
+
+    /** Asks other replicas for the content of an unreadable record. Blocks; called without the lock. */
+    default Optional<Bytes> fetchCopy(ValueVersion value, ColdRecord record) {
+        return Optional.empty();
     }
 
     /** Whether a write that needs an unreadable value gets an error. Otherwise its entry cannot be applied. */

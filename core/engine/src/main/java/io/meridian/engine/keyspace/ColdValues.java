@@ -9,6 +9,7 @@ import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdStub;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.cold.LoadBudget;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ public final class ColdValues {
     private @Nullable ColdValueException failure;
 
     /** A key table, which may have been flushed or put to sleep since it was found. */
-    record Table(DatabaseKeys owner, NumberedKeys keys) {}
+    record Table(DatabaseKeys owner, int number, NumberedKeys keys) {}
 
     ColdValues(Databases databases, Set<Object> spilling) {
         this.databases = databases;
@@ -147,7 +148,7 @@ public final class ColdValues {
             for (int number = 0; number < NumberedKeys.NUMBERS; number++) {
                 NumberedKeys keys = owner.numbered[number];
                 if (keys != null) {
-                    tables.add(new Table(owner, keys));
+                    tables.add(new Table(owner, number, keys));
                 }
             }
         }
@@ -162,10 +163,24 @@ public final class ColdValues {
 
     /** A key's stub; null unless its value is cold. It wakes no database. */
     public @Nullable ColdStub stubOf(int database, int number, Bytes key) {
+        Object slot = slotOf(database, number, key);
+        return slot != null && Slot.isCold(slot) ? Slot.stub(slot) : null;
+    }
+
+    private @Nullable Object slotOf(int database, int number, Bytes key) {
         DatabaseKeys owner = databases.find(database);
         NumberedKeys keys = owner == null || number >= NumberedKeys.NUMBERS ? null : owner.numbered[number];
-        Object slot = keys == null ? null : keys.find(key);
-        return slot != null && Slot.isCold(slot) ? Slot.stub(slot) : null;
+        return keys == null ? null : keys.find(key);
+    }
+
+    /**
+     * A value as a record would hold it; empty unless its key has that version. It may read the disk, and wakes no
+     * database.
+     */
+    public Optional<Bytes> encoded(ValueVersion wanted) {
+        return Optional.ofNullable(slotOf(wanted.database(), wanted.number(), wanted.key()))
+                .filter(slot -> Slot.version(slot) == wanted.version())
+                .map(slot -> Slot.isCold(slot) ? storage().read(Slot.stub(slot).record()) : Slot.encoded(slot));
     }
 
     /** Brings a cold value back into its table, and returns the new slot. Needs the exclusive lock. */

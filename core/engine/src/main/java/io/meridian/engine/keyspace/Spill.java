@@ -4,11 +4,13 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.ValueVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -86,10 +88,11 @@ public final class Spill {
     public int write() throws IOException {
         int unreadable = 0;
         for (Object slot : stubs) {
-            try {
-                encoded.add(cold.storage().read(Slot.stub(slot).record()));
+            Optional<Bytes> value = read(slot);
+            if (value.isPresent()) {
+                encoded.add(value.get());
                 slots.add(slot);
-            } catch (ColdValueException _) {
+            } else {
                 unreadable++;
             }
         }
@@ -97,6 +100,19 @@ public final class Spill {
             records = cold.storage().append(encoded);
         }
         return unreadable;
+    }
+
+    private Optional<Bytes> read(Object slot) {
+        ColdRecord record = Slot.stub(slot).record();
+        try {
+            return Optional.of(cold.storage().read(record));
+        } catch (ColdValueException _) {
+            return cold.storage()
+                    .fetchCopy(
+                            new ValueVersion(
+                                    table.owner().idOrStagingId(), table.number(), Slot.key(slot), Slot.version(slot)),
+                            record);
+        }
     }
 
     /** Whether {@link #finish} has nothing to do. */

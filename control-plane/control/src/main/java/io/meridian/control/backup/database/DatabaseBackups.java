@@ -287,6 +287,8 @@ public final class DatabaseBackups implements AutoCloseable {
                 .topology()
                 .move()
                 .filter(move -> move.getDatabase() == record.getId())
+                // The owner has not asked for the rebalancer's move, and cannot see it.
+                .filter(move -> !move.getIsAutomatic() || record.getRelocation() != DatabaseRecord.Relocation.NONE)
                 .isPresent()) {
             throw Kind.CONFLICT.error("the database is moving to another group: try again when the move has ended");
         }
