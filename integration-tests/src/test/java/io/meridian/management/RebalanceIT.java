@@ -9,16 +9,22 @@ import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.ManagementClient;
 import io.meridian.cluster.Operator;
+import io.meridian.failpoint.Failpoint;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.testkit.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that join, fill up and fail, with no operator's command but {@code add-node}. */
 final class RebalanceIT {
@@ -33,6 +39,7 @@ final class RebalanceIT {
         return LocalCluster.start(
                 ClusterPlan.oneRegion(nodes)
                         .with(ManagementClient.SETTINGS)
+                        .with("backup.folder: " + Files.createDirectories(folder.resolve("saved")))
                         .with("limits.maxmemory: 32MiB\nplacement: {rebalance-interval: 1s, " + placement + "}"),
                 folder);
     }
@@ -128,6 +135,50 @@ final class RebalanceIT {
             cluster.start("us-3");
             awaitVoters(cluster, "us-1", "us-3", "us-4");
             assertThat(database.run("us-3", "GET k2").getFirst()).contains(VALUE + 2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void anOwnerCanRestoreOrDeleteADatabaseThatIsBeingMoved(boolean deletes) throws Exception {
+        try (LocalCluster cluster = start(1, "rebalance: false, group-writes-per-second: 4");
+                Operator operator = new Operator(cluster, "root-key")) {
+            BackedUpDatabase busy = create(cluster, "busy", 2);
+            String backup = busy.backUp("before");
+            CompletableFuture<Boolean> holds = new CompletableFuture<>();
+            CompletableFuture<Boolean> proceeds = new CompletableFuture<>();
+            cluster.node("us-1").store().failpoints().arm(Failpoint.MOVE_HOLDS_COMMANDS, () -> {
+                holds.complete(true);
+                proceeds.join();
+            });
+            Await.until("a move is planned", () -> {
+                var _ = busy.run("us-1", Collections.nCopies(100, "INCR later").toArray(String[]::new));
+                return admin(operator, "rebalance?dry-run").contains("it needs its own group");
+            });
+            admin(operator, "rebalance");
+
+            try {
+                Await.until("the switch is next", holds::isDone);
+                if (deletes) {
+                    var _ = busy.owner()
+                            .send("DELETE", ManagementClient.pathOf(busy.created()), "")
+                            .ok();
+                } else {
+                    busy.restore(backup);
+                }
+            } finally {
+                proceeds.complete(true);
+            }
+
+            Await.until("the move has ended", () -> !topology(cluster).isChanging());
+            if (deletes) {
+                Await.until(
+                        "no group has its keys",
+                        () -> cluster.node("us-1").store().memoryBytes() < VALUE.length());
+            } else {
+                assertThat(busy.run("us-1", "EXISTS later", "DBSIZE")).containsExactly("0", "2");
+            }
         }
     }
 

@@ -156,7 +156,8 @@ final class ConfigLoaderTest {
                         0,
                         Duration.ofHours(6),
                         true,
-                        64L << 20));
+                        64L << 20,
+                        false));
         assertThat(config.eventLoops()).isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(config.databases().anonymous()).isEmpty();
         assertThat(config.databases().all())
