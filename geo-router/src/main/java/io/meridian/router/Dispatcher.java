@@ -217,7 +217,7 @@ final class Dispatcher {
             if (signatures.mustWait(command, decision)) {
                 return waitAt(Gate.SIGNATURE);
             }
-            if (wake.mustWait(command) || remoteCounts.mustWait(command)) {
+            if (wake.mustWait(command) || remoteCounts.mustWait(command, args)) {
                 return waitAt(Gate.WAKE);
             }
             return start(command, args, decision, sink);

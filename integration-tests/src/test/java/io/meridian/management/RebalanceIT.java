@@ -239,10 +239,13 @@ final class RebalanceIT {
             BackedUpDatabase standard = BackedUpDatabase.create(cluster, alice, "standard", "");
             BackedUpDatabase tiered = BackedUpDatabase.create(cluster, alice, "tiered", ",'plan':'tiered'");
             String path = ManagementClient.pathOf(tiered.created());
-            alice.send("PATCH", path, "{'limits':{'cold_values':0}}").fails(403, "without cold values, not of");
+            alice.post(
+                            "/v2/redis/database",
+                            "{'database_name':'more','primary_region':'us','plan':'tiered','limits':{'cold_values':0}}")
+                    .fails(403, "without cold values, not of");
             ManagementClient.of(cluster, "us-1", "root")
-                    .send("PATCH", path, "{'eviction':true,'limits':{'cold_values':0}}")
-                    .fails(400, "evicts the rest");
+                    .send("PATCH", path, "{'limits':{'cold_values':0}}")
+                    .fails(400, "would remove the rest");
             BackedUpDatabase resident = BackedUpDatabase.create(
                     cluster,
                     alice,

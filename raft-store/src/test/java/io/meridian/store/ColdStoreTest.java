@@ -39,6 +39,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A database of 10 MB on nodes with 2 MiB of memory. */
 final class ColdStoreTest {
@@ -185,20 +187,24 @@ final class ColdStoreTest {
         try (StoreCluster cluster = filled(List.of("a", "b", "c"), List.of())) {
             cluster.compactLog();
             String node = cluster.leaderName();
-            Replica damaged = cluster.replica(node);
+            cluster.crash(node);
             damage(cluster, node);
 
             forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
+            Replica damaged = cluster.start(node).replica();
 
-            Await.until("it loads a snapshot", () -> damaged.counters().snapshotsLoaded() > 0 && damaged.isServing());
+            Await.until(
+                    "it loads a snapshot after its own",
+                    () -> damaged.counters().snapshotsLoaded() > 1 && damaged.isServing());
             cluster.awaitEqualDigests();
             assertValues(damaged, "x");
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("long")
-    void replicasThatAreAllDamagedInDifferentPlacesRepairEachOther() throws Exception {
+    void replicasThatAreAllDamagedInDifferentPlacesRepairEachOther(boolean isFoundByReads) throws Exception {
         List<String> nodes = List.of("a", "b", "c");
         try (StoreCluster cluster = filled(nodes, List.of())) {
             nodes.forEach(node -> cluster.replica(node).sleep().cold().force(() -> true));
@@ -215,14 +221,16 @@ final class ColdStoreTest {
                     file.write(ByteBuffer.allocate(8), record.offset());
                 }
             }
-            nodes.forEach(
-                    node -> assertThat(unreadableKeys(cluster.replica(node))).containsExactly(nodes.indexOf(node)));
+            if (isFoundByReads) {
+                nodes.forEach(node ->
+                        assertThat(unreadableKeys(cluster.replica(node))).containsExactly(nodes.indexOf(node)));
 
-            Await.until(
-                    "all are repaired",
-                    () -> nodes.stream()
-                            .allMatch(node ->
-                                    unreadableKeys(cluster.replica(node)).isEmpty()));
+                Await.until(
+                        "all are repaired",
+                        () -> nodes.stream()
+                                .allMatch(node ->
+                                        unreadableKeys(cluster.replica(node)).isEmpty()));
+            }
 
             forKeys(cluster, KEYS, i -> "APPEND k" + i + " x");
             cluster.awaitEqualDigests();

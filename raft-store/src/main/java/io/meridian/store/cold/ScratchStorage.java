@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.keyspace.Spill;
 import io.meridian.engine.value.ValueTypes;
 import java.io.Closeable;
@@ -13,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +114,7 @@ public final class ScratchStorage implements ColdStorage, Closeable {
     }
 
     @Override
-    public void prepareWrites(List<ColdRecord> records) {
+    public void prepareWrites(Map<ColdRecord, ValueVersion> records) {
         makeRoom();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.spill;
 
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.cold.ColdRecord;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -68,6 +70,7 @@ public final class ReplicaColdValues implements ColdStorage {
     // Held while a snapshot is loaded, whose files the state does not refer to yet, and while files are deleted.
     private final ReentrantLock loading = new ReentrantLock();
     private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private final AtomicBoolean hasFetched = new AtomicBoolean();
     private volatile @Nullable Peers peers;
     private volatile boolean isClosed;
     private volatile long unreadableCount;
@@ -78,7 +81,6 @@ public final class ReplicaColdValues implements ColdStorage {
     private final Queue<Long> unscrubbed = new ArrayDeque<>();
     private long nextScrubNanos;
     private long fetchingSinceNanos;
-    private boolean hasFetched;
 
     /** The group's other replicas. */
     public interface Peers {
@@ -151,19 +153,24 @@ public final class ReplicaColdValues implements ColdStorage {
     }
 
     @Override
-    public Optional<Bytes> fetchCopy(ValueVersion value, ColdRecord record) {
+    public boolean mayFetchMore() {
         if (node.clock.nanos() - fetchingSinceNanos >= RECOVERY_NANOS) {
             fetchingSinceNanos = node.clock.nanos();
         }
+        return node.clock.nanos() - fetchingSinceNanos <= FETCH_NANOS;
+    }
+
+    @Override
+    public Optional<Bytes> fetchCopy(ValueVersion value, ColdRecord record) {
         Peers others = peers;
-        if (others == null || node.clock.nanos() - fetchingSinceNanos > FETCH_NANOS) {
+        if (others == null) {
             return Optional.empty();
         }
         Optional<Bytes> copy = others.nodes().stream()
                 .flatMap(peer -> others.fetch(peer, value).stream())
                 .filter(bytes -> bytes.length() == record.length() && ColdFile.checksumOf(bytes) == record.checksum())
                 .findFirst();
-        hasFetched |= copy.isPresent();
+        copy.ifPresent(_ -> hasFetched.set(true));
         return copy;
     }
 
@@ -309,13 +316,20 @@ public final class ReplicaColdValues implements ColdStorage {
     }
 
     @Override
-    public void prepareWrites(List<ColdRecord> records) {
+    public void prepareWrites(Map<ColdRecord, ValueVersion> records) {
         makeRoom.run();
-        Queue<ColdRecord> left = new ConcurrentLinkedQueue<>(records);
+        Queue<ColdRecord> left = new ConcurrentLinkedQueue<>(records.keySet());
         CompletableFuture<Void> others =
                 startReaders(left, node.entryReaders, Math.min(SpillScheduler.READERS, records.size() - 1));
         cacheAll(left);
         others.join();
+        // Under their locks, replicas that all need a copy for this entry could not answer each other.
+        records.forEach((record, version) -> {
+            if (cached(record) == null && folder.hasSuspect()) {
+                fetchCopy(version, record)
+                        .ifPresent(copy -> node.cache.put(record, types().read(new ByteReader(copy))));
+            }
+        });
     }
 
     private CompletableFuture<Void> startReaders(Queue<ColdRecord> left, Executor threads, int count) {
@@ -374,11 +388,7 @@ public final class ReplicaColdValues implements ColdStorage {
             deleteUnused();
             scrub();
             long unreadable = spiller.compact(() -> !isStopped() && node.disk.hadSpaceFor(Spill.BYTES_MAX));
-            if (hasFetched) {
-                hasFetched = false;
-                LOG.warn("group {}: damaged cold values were replaced with a peer's copies", group);
-                Objects.requireNonNull(peers).renewSnapshot();
-            }
+
             if (unreadable > 0 && unreadableCount == 0) {
                 LOG.error(
                         "group {}: {} cold values cannot be read, so this replica needs a peer's snapshot",
@@ -386,6 +396,10 @@ public final class ReplicaColdValues implements ColdStorage {
                         unreadable);
             }
             deleteUnused();
+            if (!folder.hasSuspect() && hasFetched.getAndSet(false)) {
+                LOG.warn("group {}: damaged cold values were replaced with a peer's copies", group);
+                Objects.requireNonNull(peers).renewSnapshot();
+            }
             // A compaction that lacks disk space, or skips a table in use, finds nothing.
             if (unreadable > 0 || !folder.hasSuspect()) {
                 unreadableCount = unreadable;

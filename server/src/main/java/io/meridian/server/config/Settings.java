@@ -392,7 +392,7 @@ final class Settings {
             SettingType.BOOLEAN,
             "false",
             "Whether a group's only replica fails a write that needs a damaged [cold value](../guides/cold-values.md#faults), instead of stopping."
-                    + " That includes acknowledged writes which a restart replays, so set it only to rescue the other keys, until the next snapshot.");
+                    + " That includes acknowledged writes which a restart replays, with their effects on other keys, so set it only to rescue the remaining data, until the next snapshot.");
 
     static final Setting<Path> BACKUP_FOLDER = TABLE.optional(
             "backup.folder",

@@ -98,15 +98,14 @@ final class DatabaseEdit {
         return DatabaseOptions.mayGoCold(formerLimits) && !DatabaseOptions.mayGoCold(limits);
     }
 
-    /** Only an operator may promise more than the hardware holds, and nobody lowers a cache's limit by accident. */
+    /** Only an operator may promise more than the hardware holds, and nobody lowers a limit by accident. */
     private void requireCapacity() {
         LimitsRecord limits = record.getLimits();
         long bytes = limits.getMemoryBytes();
-        if (turnsColdValuesOff(limits)
-                && !record.getEvictionPolicy().isEmpty()
-                && Math.min(bytes, formerLimits.getMemoryBytes()) > defaults.getMemoryBytes()) {
-            throw ApiErrors.invalid("without cold values the database holds " + defaults.getMemoryBytes()
-                    + " bytes, and evicts the rest: confirm by setting 'limits.memory_bytes' to at most that");
+        if (turnsColdValuesOff(limits) && Math.min(bytes, formerLimits.getMemoryBytes()) > defaults.getMemoryBytes()) {
+            throw ApiErrors.invalid(
+                    "without cold values the database holds " + defaults.getMemoryBytes()
+                            + " bytes, and eviction would remove the rest: confirm by setting 'limits.memory_bytes' to at most that");
         }
         if (options.plans().find(record.getPlan()).isEmpty() || caller.isOperator()) {
             return;

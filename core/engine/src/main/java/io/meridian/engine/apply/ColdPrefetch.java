@@ -6,6 +6,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStub;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
@@ -16,10 +17,8 @@ import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.GroupKeys;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Has the cold values of an entry's next commands read in parallel, without the group's lock. A wrong prediction only
@@ -33,7 +32,7 @@ final class ColdPrefetch {
     private final GroupKeys keys;
     private final ColdValues cold;
     private final ItemReader reader = new ItemReader();
-    private final Set<ColdRecord> records = new LinkedHashSet<>();
+    private final Map<ColdRecord, ValueVersion> records = new LinkedHashMap<>();
     private long bytes;
     private long warmedBefore;
 
@@ -53,7 +52,7 @@ final class ColdPrefetch {
             collect(new ByteReader(Bytes.of(at.array(), at.at(), at.remaining())), items);
         }
         if (!records.isEmpty() || cold.warmedBytes() - warmedBefore > BYTES_MAX) {
-            List<ColdRecord> wanted = List.copyOf(records);
+            Map<ColdRecord, ValueVersion> wanted = new LinkedHashMap<>(records);
             records.clear();
             bytes = 0;
             warmedBefore = cold.warmedBytes();
@@ -83,16 +82,17 @@ final class ColdPrefetch {
         Spec spec = commands.requireAgain(line).spec();
         for (KeySpec declared : spec.keys()) {
             if (readsValue(spec, declared)) {
-                declared.forEach(line, at -> add(cold.stubOf(reader.database(), number, line.bytesAt(at))));
+                declared.forEach(line, at -> add(number, line.bytesAt(at)));
             }
         }
     }
 
-    private void add(@Nullable ColdStub stub) {
+    private void add(int number, Bytes key) {
+        ColdStub stub = cold.stubOf(reader.database(), number, key);
         if (stub != null
                 && bytes < BYTES_MAX
                 && cold.storage().cached(stub.record()) == null
-                && records.add(stub.record())) {
+                && records.put(stub.record(), cold.currentVersion(reader.database(), number, key)) == null) {
             bytes += stub.valueBytes();
         }
     }

@@ -6,6 +6,7 @@ import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +46,14 @@ public interface ColdStorage extends ColdSource {
         return true;
     }
 
-    /** Asks other replicas for the content of an unreadable record. Blocks; called without the lock. */
+    /** Asks other replicas for the content of an unreadable record. Blocks for a second for each. */
     default Optional<Bytes> fetchCopy(ValueVersion value, ColdRecord record) {
         return Optional.empty();
+    }
+
+    /** Whether a compaction may call {@link #fetchCopy} once more. */
+    default boolean mayFetchMore() {
+        return true;
     }
 
     /** Whether a write that needs an unreadable value gets an error. Otherwise its entry cannot be applied. */
@@ -81,7 +87,7 @@ public interface ColdStorage extends ColdSource {
     }
 
     /** Makes room in memory, and tries to cache the values of an entry's next commands. Called without the lock. */
-    default void prepareWrites(List<ColdRecord> records) {}
+    default void prepareWrites(Map<ColdRecord, ValueVersion> records) {}
 
     /** Tries to make room for a state that is being loaded, and returns whether it is within the memory limit. */
     default boolean makeRoomFor(long loadingBytes) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -167,6 +169,15 @@ public final class ColdValues {
         return slot != null && Slot.isCold(slot) ? Slot.stub(slot) : null;
     }
 
+    /** The current version of an existing key's value. */
+    public ValueVersion currentVersion(int database, int number, Bytes key) {
+        return versionOf(database, number, Objects.requireNonNull(slotOf(database, number, key)));
+    }
+
+    static ValueVersion versionOf(int database, int number, Object slot) {
+        return new ValueVersion(database, number, Slot.key(slot), Slot.version(slot));
+    }
+
     private @Nullable Object slotOf(int database, int number, Bytes key) {
         DatabaseKeys owner = databases.find(database);
         NumberedKeys keys = owner == null || number >= NumberedKeys.NUMBERS ? null : owner.numbered[number];
@@ -184,19 +195,24 @@ public final class ColdValues {
     }
 
     /** Brings a cold value back into its table, and returns the new slot. Needs the exclusive lock. */
-    Object warm(NumberedKeys keys, Object slot) {
+    Object warm(NumberedKeys keys, Object slot, ValueVersion version) {
         ColdStub stub = Slot.stub(slot);
-        Object warmed = Slot.warmed(slot, readForEntry(() -> storage().take(stub.record())));
+        Object warmed =
+                Slot.warmed(slot, readForEntry(version, stub, () -> storage().take(stub.record())));
         keys.swap(slot, warmed);
         warmedBytes += stub.valueBytes();
         return warmed;
     }
 
     /** Runs a read on which an entry's result depends, and remembers a failure for {@link #requireNoFailure}. */
-    Value readForEntry(Supplier<Value> read) {
+    Value readForEntry(ValueVersion version, ColdStub stub, Supplier<Value> read) {
         try {
             return read.get();
         } catch (ColdValueException failed) {
+            Optional<Bytes> copy = storage().fetchCopy(version, stub.record());
+            if (copy.isPresent()) {
+                return storage().types().read(new ByteReader(copy.get()));
+            }
             if (storage().skipsUnreadable(failed)) {
                 throw new CommandException(Errors.VALUE_UNREADABLE);
             }

@@ -453,7 +453,8 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     /** Reads a value that stays cold; null if a short query must run again with it. */
-    private @Nullable Value coldValueOf(ColdStub stub) {
+    private @Nullable Value coldValueOf(Object slot) {
+        ColdStub stub = Slot.stub(slot);
         ColdStorage storage = keys.coldValues().storage();
         if (root.mustBeShort) {
             Value cached = storage.cached(stub.record());
@@ -468,7 +469,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         CommandReads reads = coldReads == null ? new CommandReads(storage) : coldReads;
         coldReads = reads;
         if (isReplicated()) {
-            return keys.coldValues().readForEntry(() -> reads.read(stub, Long.MAX_VALUE));
+            return keys.coldValues()
+                    .readForEntry(
+                            ColdValues.versionOf(database, number, slot), stub, () -> reads.read(stub, Long.MAX_VALUE));
         }
         try {
             return reads.read(stub, LoadBudget.BYTES_MAX);
@@ -487,7 +490,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             return null;
         }
         if (Slot.isCold(slot)) {
-            return coldValueOf(Slot.stub(slot));
+            return coldValueOf(slot);
         }
         copiedBytes += slot instanceof byte[] packed ? packed.length : 0;
         return NumberedKeys.mayCopy(copiedBytes) ? Slot.value(slot) : awake().sharedValue(slot);
@@ -688,7 +691,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         if (cold.budget().isLimited() && !(this instanceof Keyspace && Slot.version(slot) == keys.version())) {
             cold.budget().count(number, key, Slot.eligibleBytes(slot));
         }
-        return Slot.isCold(slot) && !keys.isAmongReaders() ? cold.warm(held, slot) : slot;
+        return Slot.isCold(slot) && !keys.isAmongReaders()
+                ? cold.warm(held, slot, ColdValues.versionOf(database, number, slot))
+                : slot;
     }
 
     /** Whether iteration returns a slot; the group may hold keys that are moving in or out. */

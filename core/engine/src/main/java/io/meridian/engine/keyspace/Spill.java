@@ -4,7 +4,6 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdValueException;
-import io.meridian.engine.cold.ValueVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,11 +106,11 @@ public final class Spill {
         try {
             return Optional.of(cold.storage().read(record));
         } catch (ColdValueException _) {
-            return cold.storage()
-                    .fetchCopy(
-                            new ValueVersion(
-                                    table.owner().idOrStagingId(), table.number(), Slot.key(slot), Slot.version(slot)),
-                            record);
+            return cold.storage().mayFetchMore()
+                    ? cold.storage()
+                            .fetchCopy(
+                                    ColdValues.versionOf(table.owner().idOrStagingId(), table.number(), slot), record)
+                    : Optional.empty();
         }
     }
 

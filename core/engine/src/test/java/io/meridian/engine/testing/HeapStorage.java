@@ -8,6 +8,7 @@ import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.Spill;
@@ -102,13 +103,13 @@ public final class HeapStorage implements ColdStorage {
 
     @Override
     public void loadSoon(List<ColdRecord> wanted, Runnable then) {
-        prepareWrites(wanted);
+        wanted.stream().filter(records::containsKey).forEach(this::shared);
         then.run();
     }
 
     @Override
-    public void prepareWrites(List<ColdRecord> wanted) {
-        wanted.stream().filter(records::containsKey).forEach(this::shared);
+    public void prepareWrites(Map<ColdRecord, ValueVersion> wanted) {
+        wanted.keySet().stream().filter(records::containsKey).forEach(this::shared);
     }
 
     @Override
