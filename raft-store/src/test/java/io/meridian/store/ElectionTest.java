@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import io.meridian.engine.Reply;
+import io.meridian.proto.Epoch;
 import io.meridian.testkit.Await;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -38,6 +43,36 @@ final class ElectionTest {
             Await.until(
                     "both voters have applied the write",
                     () -> cluster.replicas().stream().allMatch(replica -> replica.appliedIndex() > applied));
+        }
+    }
+
+    @Test
+    void aVoterThatMissedAnAdditionHelpsToElectTheNewVoter(@TempDir Path directory) throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of("d"))) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000));
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k old");
+            cluster.awaitEqualDigests();
+            cluster.crash("a");
+            cluster.want(List.of("a", "c", "d"), Epoch.getDefaultInstance());
+            Await.until(
+                    "d has replaced b",
+                    () -> cluster.replicas().stream()
+                            .filter(Replica::isLeader)
+                            .anyMatch(leader -> leader.raft().listPeers().stream()
+                                    .map(PeerId::getIp)
+                                    .sorted()
+                                    .toList()
+                                    .equals(List.of("a", "c", "d"))));
+            new TestClient().run(cluster, "SET k new");
+            cluster.awaitEqualDigests();
+
+            cluster.crash("b");
+            cluster.crash("c");
+            cluster.start("a");
+
+            assertThat(new TestClient().run(cluster, "APPEND k er", "GET k").replies())
+                    .endsWith(Reply.Bulk.of("newer"));
         }
     }
 

@@ -273,11 +273,28 @@ class NonBlockingNode extends NodeImpl {
     public Message handlePreVoteRequest(RequestVoteRequest request) {
         backoff.preVoted(request.getTerm());
         Message response = super.handlePreVoteRequest(request);
+        if (response instanceof RequestVoteResponse vote && !vote.getGranted() && mayBeNewVoter(request, vote)) {
+            response = vote.toBuilder().setGranted(true).build();
+        }
         if (response instanceof RequestVoteResponse vote && vote.getGranted() && hasRemoteVoters.getAsBoolean()) {
             rivals.granted(
                     request.getServerId(), request.getTerm(), getOptions().getElectionTimeoutMs(), Utils.monotonicMs());
         }
         return response;
+    }
+
+    /**
+     * Whether a refused candidate may have become a voter in entries that this replica lacks. JRaft refuses all that
+     * are not in its configuration, so the two could never elect a leader, although they are a majority. Raft §4.1
+     * (Ongaro's thesis) has votes ignore the configuration; the other conditions are JRaft's.
+     */
+    private boolean mayBeNewVoter(RequestVoteRequest request, RequestVoteResponse refusal) {
+        long silentMillis = Utils.monotonicMs() - (long) LEADER_HEARD_MILLIS.getVolatile(this);
+        LogId last = lastEntry();
+        return request.getTerm() >= refusal.getTerm()
+                && !(hasLeader() && silentMillis < getOptions().getElectionTimeoutMs())
+                && last.getIndex() > 0
+                && new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(last) > 0;
     }
 
     /** Delays a pre-vote only once, because a rival that hears no replies keeps asking. */
