@@ -59,6 +59,11 @@ public record Membership(
         return Stream.concat(voters.stream(), learners.stream()).toList();
     }
 
+    /** All nodes but one, voters first. */
+    public List<String> peersOf(String self) {
+        return nodes().stream().filter(node -> !node.equals(self)).toList();
+    }
+
     public boolean includes(String node) {
         return voters.contains(node) || learners.contains(node);
     }

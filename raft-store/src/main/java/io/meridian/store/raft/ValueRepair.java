@@ -33,9 +33,7 @@ public record ValueRepair(
 
     @Override
     public List<String> nodes() {
-        return members.get().nodes().stream()
-                .filter(node -> !node.equals(context.node()))
-                .toList();
+        return members.get().peersOf(context.node());
     }
 
     @Override

@@ -37,9 +37,7 @@ public record SleepFileClient(StoreContext context, Supplier<Membership> members
 
     @Override
     public List<String> nodes() {
-        return members.get().nodes().stream()
-                .filter(node -> !node.equals(context.node()))
-                .toList();
+        return members.get().peersOf(context.node());
     }
 
     @Override
