@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.rest.message.RestLimits;
 import io.meridian.router.testing.SingleNode;
+import io.meridian.testkit.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
@@ -13,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -201,8 +203,9 @@ class Http2BudgetTest {
         }
     }
 
-    @Test
-    void unauthenticatedClientThatDoesNotReadIsNotRead() {
+    /** Only a warm JVM fills the socket's buffers before the client is disconnected. */
+    @RepeatedTest(3)
+    void unauthenticatedClientThatDoesNotReadHasABoundedBuffer() {
         CompletableFuture<Void> writer;
         try (Http2Peer unauthenticated = connect()) {
             writer = RestFixture.inBackground(() -> assertThatThrownBy(() -> {
@@ -217,11 +220,12 @@ class Http2BudgetTest {
                         }
                     })
                     .isInstanceOf(UncheckedIOException.class));
-            RestFixture.eventually("full", () -> rest.server().unsentBytesMax() > 0);
-            for (int i = 0; i < 200; i++) {
+            // Its responses take at most 64 KiB. It is disconnected once 200 resets of about 110 bytes join them.
+            Await.until("the client is disconnected", () -> {
                 assertThat(http.ask("GET", "/ping", "").status()).isEqualTo(200);
-                assertThat(rest.server().unsentBytesMax()).isLessThan(64 * 1024);
-            }
+                assertThat(rest.server().unsentBytesMax()).isLessThan(96 * 1024);
+                return writer.isDone();
+            });
         }
         RestFixture.await(writer);
         RestFixture.eventually("closed", () -> rest.server().connections() == 1);

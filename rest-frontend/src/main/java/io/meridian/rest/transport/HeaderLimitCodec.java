@@ -19,12 +19,13 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP/2 codec that names the limit when it refuses oversized headers. */
+/** An HTTP/2 codec that names the limit when it refuses oversized headers, and is silent after a connection error. */
 final class HeaderLimitCodec extends Http2FrameCodec {
     /** Netty has no exception type for a header block that it refuses to buffer. */
     private static final String BLOCK_TOO_LARGE = "Header size exceeded";
 
     private final String refusal;
+    private boolean hasFailed;
 
     HeaderLimitCodec(Http2ConnectionEncoder encoder, Http2ConnectionDecoder decoder, Http2Settings settings) {
         super(encoder, decoder, settings, false, true);
@@ -44,10 +45,19 @@ final class HeaderLimitCodec extends Http2FrameCodec {
         var _ = resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
     }
 
+    /** Until a failed connection has closed, Netty would queue a reset for each further request, without a limit. */
+    @Override
+    public void onError(ChannelHandlerContext ctx, boolean isOutbound, Throwable cause) {
+        if (!hasFailed) {
+            super.onError(ctx, isOutbound, cause);
+        }
+    }
+
     /** A block that is not decoded leaves the compression state unknown, so only GOAWAY can name the limit. */
     @Override
     protected void onConnectionError(
             ChannelHandlerContext ctx, boolean isOutbound, Throwable cause, @Nullable Http2Exception error) {
+        hasFailed = true;
         if (!isOutbound && error != null && String.valueOf(error.getMessage()).startsWith(BLOCK_TOO_LARGE)) {
             // The connection closes once this is sent.
             var _ = goAway(
