@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: meridian
 spec:
   serviceName: meridian-peers
-  # Pods that node.yaml does not list join automatically as learners. Read README.md before scaling down.
+  # Pods that node.yaml does not list join automatically. Read README.md before scaling down.
   replicas: 3
   # A node is ready only once its group has a leader, which needs the other nodes. OrderedReady would deadlock.
   podManagementPolicy: Parallel

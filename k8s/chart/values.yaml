@@ -19,8 +19,8 @@ regions: []
 # For a region added to a running cluster, set it to 0 under "regions", which leaves the region out of node.yaml. To make
 # that region a database's home, run "meridian admin add-region" first, then set it to 3. See ../README.md.
 initialVoters: 3
-# The number of pods in this region. Pods beyond the initial voters join automatically, as learners. Before you lower
-# it, remove the surplus nodes with "meridian admin remove-node".
+# The number of pods in this region. Pods beyond the initial voters join automatically, and the rebalancer gives them
+# replicas. Before you lower it, remove the surplus nodes with "meridian admin remove-node".
 replicaCount: 3
 # Whether a voter that finds its volume empty replaces itself. If false, it waits for "meridian admin replace-node".
 rejoinAfterLostVolume: true

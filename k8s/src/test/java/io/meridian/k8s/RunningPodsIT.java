@@ -186,25 +186,32 @@ class RunningPodsIT {
 
         nodes.put(pod, start(pod));
 
-        awaitReplica(pod, 0, "Porto");
+        awaitVoter(pod, "Porto");
     }
 
     @Test
     @Order(4)
     @Tag("long")
-    void addedPodJoinsAsALearner() throws Exception {
+    void addedPodJoinsAndServesClients() throws Exception {
         assertThat(node("meridian-0").command(Kubelet.TOKEN, "/set/city/Faro")).contains("OK");
 
         nodes.put(ADDED_POD, start(ADDED_POD));
 
-        awaitReplica(ADDED_POD, 1, "Faro");
+        RunningNode added = node(ADDED_POD);
+        added.awaitReady();
+        Await.slowlyUntil(
+                () -> "the pod reads the key:\n" + added.daemon().log(),
+                () -> added.command(Kubelet.TOKEN, "/get/city").contains("Faro"));
+        assertThat(added.command(Kubelet.TOKEN, "/append/city/!")).contains("5");
+        assertThat(added.metrics())
+                .as("the only group keeps its three replicas")
+                .doesNotContain("meridian_server_is_learner{group=\"local/0\"} 1");
     }
 
-    private void awaitReplica(String pod, int isLearner, String city) throws Exception {
+    private void awaitVoter(String pod, String city) throws Exception {
         RunningNode node = node(pod);
         List<String> lines = List.of(
-                "meridian_server_is_learner{group=\"local/0\"} " + isLearner,
-                "meridian_group_hindered{group=\"local/0\"} 0");
+                "meridian_server_is_learner{group=\"local/0\"} 0", "meridian_group_hindered{group=\"local/0\"} 0");
         node.awaitReady();
         Await.slowlyUntil(
                 () -> pod + " reports " + lines + " and has " + city + ":\n"
