@@ -27,7 +27,6 @@ import io.meridian.router.session.NewPasswords;
 import io.meridian.router.session.PartitionReads;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
-import io.meridian.router.session.RemoteCounts;
 import io.meridian.router.session.SessionParts;
 import io.meridian.router.session.SignatureClaims;
 import io.meridian.router.session.Transactions;
@@ -63,7 +62,7 @@ final class Dispatcher {
         ROUTE(false, 0),
         /** The group has not recorded the request's signature yet. */
         SIGNATURE(false, 0),
-        /** The database is asleep, or its sizes are on another node. */
+        /** The database is asleep. */
         WAKE(true, 0),
         /** This node is still looking up the database of a login. */
         LOOKUP(false, 10);
@@ -87,7 +86,6 @@ final class Dispatcher {
     private final Counters counters;
     private final ClientPauses pauses;
     private final WakeWait wake;
-    private final RemoteCounts remoteCounts;
     private final Backpressure backpressure;
     private final ClientState clientState;
     private final CommandRecorder recorder;
@@ -114,13 +112,7 @@ final class Dispatcher {
     private long iteration = -1;
 
     /** The parts that may reject or postpone a command. */
-    record Checks(
-            Login login,
-            NewPasswords passwords,
-            PipelineOrder order,
-            ClientPauses pauses,
-            WakeWait wake,
-            RemoteCounts remoteCounts) {}
+    record Checks(Login login, NewPasswords passwords, PipelineOrder order, ClientPauses pauses, WakeWait wake) {}
 
     /** The parts that run commands. */
     record Runners(
@@ -148,7 +140,6 @@ final class Dispatcher {
         this.order = checks.order();
         this.pauses = checks.pauses();
         this.wake = checks.wake();
-        this.remoteCounts = checks.remoteCounts();
         this.reads = runners.reads();
         this.partitions = new PartitionReads(parts, login, order, reads);
         this.writes = runners.writes();
@@ -217,7 +208,7 @@ final class Dispatcher {
             if (signatures.mustWait(command, decision)) {
                 return waitAt(Gate.SIGNATURE);
             }
-            if (wake.mustWait(command) || remoteCounts.mustWait(command, args)) {
+            if (wake.mustWait(command)) {
                 return waitAt(Gate.WAKE);
             }
             return start(command, args, decision, sink);

@@ -12,7 +12,6 @@ import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
-import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.blocking.BlockingCommands;
@@ -35,12 +34,12 @@ import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Routing;
 import io.meridian.router.script.ScriptCalls;
 import io.meridian.router.session.CommandRecorder;
+import io.meridian.router.session.CountsReader;
 import io.meridian.router.session.GroupAccess;
 import io.meridian.router.session.Login;
 import io.meridian.router.session.NewPasswords;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
-import io.meridian.router.session.RemoteCounts;
 import io.meridian.router.session.SessionParts;
 import io.meridian.router.session.Transactions;
 import io.meridian.router.session.WakeWait;
@@ -51,9 +50,8 @@ import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.stats.Traffic;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +70,7 @@ public final class RouterSession implements Session {
     private final Connection connection;
     private final ClientState clientState;
     private final Routing routing;
-    private final RemoteCounts remoteCounts;
+    private final CountsReader counts;
     private final ReadConsistency consistency;
     private final Login login;
     private final Reads reads;
@@ -139,7 +137,7 @@ public final class RouterSession implements Session {
                 new BlockingCommands(parts, login, order, reads, writes, groups, node.awaitedKeys(), () -> isKilled);
         this.transactions = new Transactions(this, parts, login, order, reads, writes);
         LocalCommands localCommands = new LocalCommands(this, parts, order, writes, transactions, node.remotes());
-        this.remoteCounts = new RemoteCounts(parts, transactions, groups.reader());
+        this.counts = new CountsReader(parts, groups.reader());
         this.dispatcher = new Dispatcher(
                 parts,
                 new Dispatcher.Checks(
@@ -147,8 +145,7 @@ public final class RouterSession implements Session {
                         new NewPasswords(parts, login, credentials.sasl()),
                         order,
                         sessions.rules().pauses(),
-                        new WakeWait(parts, transactions, groups.peers()::call),
-                        remoteCounts),
+                        new WakeWait(parts, transactions, groups.peers()::call)),
                 new Dispatcher.Runners(reads, writes, blocked, localCommands, transactions));
         this.edge = new EdgeCommands(node.edge(), this, parts, login, order, dispatcher::offer);
 
@@ -530,15 +527,8 @@ public final class RouterSession implements Session {
     }
 
     @Override
-    public void readCounters(Consumer<KeyspaceView> at) {
-        if (login.isAuthenticated()) {
-            routing.inspect(at);
-        }
-    }
-
-    @Override
-    public List<DatabaseCounts> remoteCounts() {
-        return login.isAuthenticated() ? remoteCounts.counts() : List.of();
+    public CompletableFuture<Optional<DatabaseCounts>> readCounts() {
+        return counts.read();
     }
 
     @Override

@@ -67,10 +67,10 @@ final class LimitedReplicasIT {
             listenersMissNothing(cluster, withoutReplica, home);
             usersAreKnown(cluster, withoutReplica, home);
             try (Client client = cluster.client(withoutReplica)) {
-                Await.until("INFO counts the upstream's keys", () -> {
-                    List<String> replies = client.pipeline(List.of("DBSIZE", "INFO keyspace"));
-                    return replies.getLast().contains("db0:keys=" + replies.getFirst() + ",");
-                });
+                infoCountsTheSessionsWrites(client, 1);
+            }
+            try (Client client = cluster.client(upstream)) {
+                infoCountsTheSessionsWrites(client, 2);
             }
             assertThat(operator.runUntilDone(withoutReplica, "verify?run=1&dry-run"))
                     .contains("would do that for group us/0");
@@ -94,6 +94,15 @@ final class LimitedReplicasIT {
             cluster.kill("us-1", "us-2");
             try (Client alone = cluster.client(withoutReplica)) {
                 assertThat(alone.run("GET k")).isEqualTo("mine");
+
+                cluster.kill(upstream);
+
+                assertThat(alone.run("INFO"))
+                        .contains("redis_version:", "# Keyspace\r\nsizes_unavailable:1\r\n")
+                        .doesNotContain("used_memory_database");
+                assertThat(alone.run("INFO memory")).contains("sizes_unavailable:1", "used_memory_rss:");
+                assertThat(alone.pipeline(List.of("INFO keyspace", "MEMORY STATS", "MEMORY DOCTOR")))
+                        .allSatisfy(reply -> assertThat(reply).contains("TRYAGAIN"));
             }
         }
     }
@@ -124,6 +133,18 @@ final class LimitedReplicasIT {
                 System.gc();
                 return replica.refersTo(null);
             });
+        }
+    }
+
+    private static void infoCountsTheSessionsWrites(Client client, int number) {
+        client.run("SELECT " + number);
+        for (int keys = 1; keys < 10; keys += 2) {
+            assertThat(client.pipeline(List.of("MULTI", "SET in-" + keys + " v", "INFO keyspace", "EXEC"))
+                            .getLast())
+                    .contains("db" + number + ":keys=" + keys + ",");
+            assertThat(client.pipeline(List.of("SET before-" + keys + " v", "INFO"))
+                            .getLast())
+                    .contains("db" + number + ":keys=" + (keys + 1) + ",");
         }
     }
 

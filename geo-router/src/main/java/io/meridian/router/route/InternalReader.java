@@ -93,13 +93,23 @@ public final class InternalReader {
             return new InternalProposer.Result(
                     reply, new Layout.Fence(group, own.incarnation(), own.visibleIndex(), epoch));
         }
+        return readAtUpstream(route, database, line, 0, 0, timeoutMillis);
+    }
+
+    /** Runs a query on a state that includes an entry: at the upstream or, if there is none, at the leader. */
+    public InternalProposer.Result readAtUpstream(
+            GroupRoute route, int database, Args line, long minIndex, long incarnation, long timeoutMillis)
+            throws InterruptedException, TimeoutException {
         String upstream =
                 route.remote().map(remote -> remote.status().upstream()).orElse("");
         if (upstream.isEmpty()) {
-            return readNewest(group, database, line, timeoutMillis);
+            return readNewest(route.name(), database, line, timeoutMillis);
         }
         Answer answer = new Answer(route, upstream);
-        peers.read(upstream, new Peers.ForwardedRead(group, answer.epoch, database, 0, false, 0, 0, line), answer);
+        peers.read(
+                upstream,
+                new Peers.ForwardedRead(route.name(), answer.epoch, database, 0, false, minIndex, incarnation, line),
+                answer);
         return answer.await(timeoutMillis);
     }
 

@@ -5,15 +5,12 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
-import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.command.Spec;
-import io.meridian.engine.entry.Replica;
-import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
 import io.meridian.router.common.Access;
@@ -25,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -250,20 +246,6 @@ public final class Routing {
         if (route != current) {
             current = route;
             listener.groupChanged();
-        }
-    }
-
-    /** Visits the database in each local replica, main group last. A group that is switching is skipped. */
-    public void inspect(Consumer<KeyspaceView> visitor) {
-        Command.Query query = view -> {
-            visitor.accept(view);
-            return Reply.OK;
-        };
-        for (GroupRoute route : newest().routes().reversed()) {
-            Replica own = route.localReplica();
-            if (own != null) {
-                own.readCounters(clientState.databaseId(), query);
-            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.CpuTime;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Shard;
@@ -13,6 +14,7 @@ import io.meridian.engine.family.AllCommands;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A minimal host with a command table. */
 public final class RouterHost implements Host {
@@ -44,7 +46,7 @@ public final class RouterHost implements Host {
     }
 
     @Override
-    public Map<String, List<String>> info(Session session, Set<String> sections) {
+    public Map<String, List<String>> info(Session session, Set<String> sections, @Nullable DatabaseCounts counts) {
         return Map.of("Server", List.of("redis_version:" + RedisVersion.COMPATIBLE));
     }
 
@@ -79,12 +81,12 @@ public final class RouterHost implements Host {
     }
 
     @Override
-    public Reply memoryStats(Session session) {
+    public Reply memoryStats(Session session, DatabaseCounts counts) {
         return Reply.EMPTY_ARRAY;
     }
 
     @Override
-    public String memoryAdvice(Session session) {
+    public String memoryAdvice(Session session, DatabaseCounts counts) {
         return "";
     }
 

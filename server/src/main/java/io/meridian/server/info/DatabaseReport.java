@@ -14,8 +14,11 @@ record DatabaseReport(int id, DatabaseCounts counts) {
     /** The database id of an unauthenticated client. */
     private static final int UNKNOWN = -1;
 
-    static DatabaseReport of(Session client) {
-        return new DatabaseReport(idOf(client), client.counts());
+    /** Stands in a section of INFO for the fields that show the sizes, while those are unknown. */
+    static final String UNAVAILABLE = "sizes_unavailable:1";
+
+    static DatabaseReport of(Session client, DatabaseCounts counts) {
+        return new DatabaseReport(idOf(client), counts);
     }
 
     /** The id of a client's database; -1 if the client is unauthenticated. */

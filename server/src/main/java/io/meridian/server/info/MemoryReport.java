@@ -22,14 +22,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** INFO's Memory section and the MEMORY command, with the field names that Redis clients and exporters expect. */
 record MemoryReport(Store store, Supplier<ClientStats> clients) {
     private static final String UNITS = "BKMGTP";
     private static final int WARNING_PERCENT = 90;
 
-    /** @param own the calling client's database */
-    List<String> lines(DatabaseReport own) {
+    /** @param own the sizes of the calling client's database; null if they are unknown */
+    List<String> lines(int database, @Nullable DatabaseReport own) {
         MemoryRules rules = store.memoryRules();
         long used = store.memoryBytes();
         long peak = store.memoryBytesPeak();
@@ -44,7 +45,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         lines.add("used_memory_startup:0");
         lines.add("used_memory_dataset:" + used);
         lines.add("used_memory_dataset_perc:" + percent(used, used));
-        lines.add("used_memory_database:" + own.memoryBytes());
+        lines.add(own == null ? DatabaseReport.UNAVAILABLE : "used_memory_database:" + own.memoryBytes());
         lines.add("cold_values_bytes:" + store.sleep().cold().coldBytes());
         lines.add("cold_values_cache_bytes:" + store.sleep().cold().cacheBytes());
         lines.add("cold_values_written_bytes:" + store.sleep().cold().writtenBytes());
@@ -52,11 +53,13 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         lines.add("allocator_allocated:" + heap.getUsed());
         lines.add("allocator_active:" + heap.getCommitted());
         addLines(lines, "total_system_memory", systemBytes());
-        addScripts(lines, own.scripts());
+        if (own != null) {
+            addScripts(lines, own.scripts());
+        }
         addLines(lines, "maxmemory", rules.bytesMax());
-        lines.add("maxmemory_database:" + rules.bytesMaxOf(own.id()));
-        lines.add(shareLine(store.fairShares(), own.id()));
-        lines.add("maxmemory_policy:" + rules.policyOf(own.id()).configName());
+        lines.add("maxmemory_database:" + rules.bytesMaxOf(database));
+        lines.add(shareLine(store.fairShares(), database));
+        lines.add("maxmemory_policy:" + rules.policyOf(database).configName());
         lines.add("mem_clients_normal:" + clients.get().memoryBytes());
         lines.add("mem_allocator:jvm");
         // The heap plays the role of the allocator. As in Redis, these ratios are relative to the allocated bytes.

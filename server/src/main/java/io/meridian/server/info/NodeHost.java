@@ -5,6 +5,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.CpuTime;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Shard;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the commands about the node itself: INFO, CONFIG, MEMORY, TIME, CLUSTER and MERIDIAN DIGEST. */
 public final class NodeHost implements Host {
@@ -116,8 +118,8 @@ public final class NodeHost implements Host {
     }
 
     @Override
-    public Map<String, List<String>> info(Session session, Set<String> sections) {
-        return report.sections(session, sections);
+    public Map<String, List<String>> info(Session session, Set<String> sections, @Nullable DatabaseCounts counts) {
+        return report.sections(session, sections, counts);
     }
 
     @Override
@@ -165,14 +167,14 @@ public final class NodeHost implements Host {
     }
 
     @Override
-    public Reply memoryStats(Session session) {
-        DatabaseReport own = DatabaseReport.of(session);
+    public Reply memoryStats(Session session, DatabaseCounts counts) {
+        DatabaseReport own = DatabaseReport.of(session, counts);
         return isTenant(session) ? tenant.memoryStats(own) : memory.stats(own);
     }
 
     @Override
-    public String memoryAdvice(Session session) {
-        DatabaseReport own = DatabaseReport.of(session);
+    public String memoryAdvice(Session session, DatabaseCounts counts) {
+        DatabaseReport own = DatabaseReport.of(session, counts);
         return isTenant(session) ? tenant.memoryAdvice(own) : memory.advice(own);
     }
 

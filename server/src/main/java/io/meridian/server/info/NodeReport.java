@@ -2,6 +2,7 @@
 package io.meridian.server.info;
 
 import io.meridian.engine.RedisVersion;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.SubscriptionStats;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles INFO from its sections. */
 final class NodeReport {
@@ -38,12 +40,23 @@ final class NodeReport {
     private record Section(
             String name,
             boolean isDefault,
-            Function<Session, List<String>> lines,
-            Function<Session, List<String>> tenantLines) {
+            Function<Caller, List<String>> lines,
+            Function<Caller, List<String>> tenantLines) {
         boolean isAmong(Set<String> wanted) {
             return wanted.contains(name.toLowerCase(Locale.ROOT))
                     || wanted.stream().anyMatch(ALL_WORDS::contains)
                     || (isDefault && (wanted.isEmpty() || wanted.contains("default")));
+        }
+    }
+
+    /** @param sizes those of the session's database; null if they are unknown */
+    private record Caller(Session session, @Nullable DatabaseReport sizes) {
+        int database() {
+            return DatabaseReport.idOf(session);
+        }
+
+        List<String> keyspace() {
+            return sizes == null ? List.of(DatabaseReport.UNAVAILABLE) : sizes.lines();
         }
     }
 
@@ -64,15 +77,24 @@ final class NodeReport {
         this.startedNanos = clock.nanos();
         this.config = config;
         this.tenant = from.tenant();
-        Function<Session, List<String>> none = _ -> List.of();
+        Function<Caller, List<String>> none = _ -> List.of();
         byDefault(
                 "Server",
                 _ -> server(),
                 _ -> server().stream().filter(line -> !isAboutMachine(line)).toList());
-        byDefault("Clients", caller -> from.clients().lines(DatabaseReport.idOf(caller)), from.tenant()::clients);
-        byDefault("Memory", caller -> from.memory().lines(DatabaseReport.of(caller)), from.tenant()::memory);
-        forAll("Persistence", caller -> from.persistence().lines(DatabaseReport.idOf(caller)));
-        byDefault("Stats", caller -> from.stats().lines(from.listeners().apply(caller)), from.tenant()::stats);
+        byDefault(
+                "Clients",
+                caller -> from.clients().lines(caller.database()),
+                caller -> tenant.clients(caller.session()));
+        byDefault(
+                "Memory",
+                caller -> from.memory().lines(caller.database(), caller.sizes()),
+                caller -> tenant.memory(caller.database(), caller.sizes()));
+        forAll("Persistence", caller -> from.persistence().lines(caller.database()));
+        byDefault(
+                "Stats",
+                caller -> from.stats().lines(from.listeners().apply(caller.session())),
+                caller -> tenant.stats(caller.session()));
         // As in ROLE and HELLO, clients see a master, because every node accepts writes. The Meridian section shows the
         // leaders.
         byDefault("Replication", _ -> replication(from.groups().appliedEntries()), _ -> replication(1));
@@ -84,11 +106,14 @@ final class NodeReport {
         sections.add(new Section("Latencystats", false, _ -> from.commands().latencyStats(), none));
         // With 1, clients would avoid commands that Redis Cluster lacks; cluster-mode clients do not check this field.
         forAll("Cluster", _ -> List.of("cluster_enabled:0"));
-        forAll("Keyspace", caller -> DatabaseReport.of(caller).lines());
+        forAll("Keyspace", Caller::keyspace);
         byDefault(
                 "Meridian",
-                caller -> meridian(from, caller, _ -> true),
-                caller -> meridian(from, caller, from.layouts().apply(caller).groups()::contains));
+                caller -> meridian(from, caller.session(), _ -> true),
+                caller -> meridian(
+                        from,
+                        caller.session(),
+                        from.layouts().apply(caller.session()).groups()::contains));
     }
 
     private static boolean isAboutMachine(String line) {
@@ -112,12 +137,12 @@ final class NodeReport {
     }
 
     private void byDefault(
-            String name, Function<Session, List<String>> lines, Function<Session, List<String>> tenantLines) {
+            String name, Function<Caller, List<String>> lines, Function<Caller, List<String>> tenantLines) {
         sections.add(new Section(name, true, lines, tenantLines));
     }
 
     /** Adds a default section that is the same for a managed database. */
-    private void forAll(String name, Function<Session, List<String>> lines) {
+    private void forAll(String name, Function<Caller, List<String>> lines) {
         byDefault(name, lines, lines);
     }
 
@@ -125,10 +150,12 @@ final class NodeReport {
      * The requested sections, in order.
      *
      * @param wanted lower-case names; none, or "default", selects the default set
+     * @param counts the sizes of the session's database; null if they are unknown
      */
-    Map<String, List<String>> sections(Session caller, Set<String> wanted) {
+    Map<String, List<String>> sections(Session session, Set<String> wanted, @Nullable DatabaseCounts counts) {
+        Caller caller = new Caller(session, counts == null ? null : DatabaseReport.of(session, counts));
         Map<String, List<String>> result = new LinkedHashMap<>();
-        boolean isTenant = tenant.covers(DatabaseReport.idOf(caller));
+        boolean isTenant = tenant.covers(caller.database());
         for (Section section : sections) {
             if (section.isAmong(wanted)) {
                 result.put(section.name(), (isTenant ? section.tenantLines() : section.lines()).apply(caller));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * INFO and MEMORY for the client of a created database, as if that database were the whole server. The node's totals
@@ -62,22 +63,26 @@ final class TenantReport {
                 "total_blocking_keys_on_nokey:" + blocked.keysUntilDeleted(database));
     }
 
-    List<String> memory(Session caller) {
-        DatabaseReport own = DatabaseReport.of(caller);
-        MemoryRules rules = limits.memoryOf(own.id());
+    /** @param own the database's sizes; null if they are unknown */
+    List<String> memory(int database, @Nullable DatabaseReport own) {
+        MemoryRules rules = limits.memoryOf(database);
         List<String> lines = new ArrayList<>();
-        // No peak is kept per database, but dashboards expect the field.
-        List.of("used_memory", "used_memory_peak")
-                .forEach(name -> MemoryReport.addLines(lines, name, own.memoryBytes()));
-        lines.add("used_memory_dataset:" + own.memoryBytes());
-        lines.add("used_memory_database:" + own.memoryBytes());
-        MemoryReport.addScripts(lines, own.scripts());
+        if (own == null) {
+            lines.add(DatabaseReport.UNAVAILABLE);
+        } else {
+            // No peak is kept per database, but dashboards expect the field.
+            List.of("used_memory", "used_memory_peak")
+                    .forEach(name -> MemoryReport.addLines(lines, name, own.memoryBytes()));
+            lines.add("used_memory_dataset:" + own.memoryBytes());
+            lines.add("used_memory_database:" + own.memoryBytes());
+            MemoryReport.addScripts(lines, own.scripts());
+        }
         MemoryReport.addLines(lines, "maxmemory", rules.bytesMax());
         lines.add("maxmemory_database:" + rules.bytesMax());
-        lines.add(MemoryReport.shareLine(fairShares, own.id()));
+        lines.add(MemoryReport.shareLine(fairShares, database));
         lines.add("maxmemory_policy:" + rules.policy().configName());
         lines.add(
-                "mem_clients_normal:" + router.get().sessions().stats(own.id()).memoryBytes());
+                "mem_clients_normal:" + router.get().sessions().stats(database).memoryBytes());
         lines.add("mem_allocator:jvm");
         return lines;
     }

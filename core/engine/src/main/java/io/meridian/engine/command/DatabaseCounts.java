@@ -6,6 +6,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -30,6 +31,10 @@ public record DatabaseCounts(List<Numbered> numbered, Scripts scripts, long auxi
 
     /** The command that returns {@link #toReply}. Needs feature level 4. */
     public static final Args QUERY = Args.of("MERIDIAN", "COUNTS");
+
+    /** The reply of a command that has nothing to report without the sizes. */
+    public static final Reply.Failure UNKNOWN =
+            FailureKind.TRYAGAIN.failure("no node with a replica has reported the database's size");
 
     /** Gives a standard error below 1 % of a group's keys, without delaying the event loop as a full count would. */
     private static final int SAMPLE_KEYS = 4_096;
@@ -119,7 +124,7 @@ public record DatabaseCounts(List<Numbered> numbered, Scripts scripts, long auxi
     }
 
     /** Adds another group's part. All groups have the same scripts, so only its are kept. */
-    public DatabaseCounts plus(DatabaseCounts other) {
+    private DatabaseCounts plus(DatabaseCounts other) {
         if (numbered.isEmpty()) {
             return other;
         }
@@ -148,11 +153,19 @@ public record DatabaseCounts(List<Numbered> numbered, Scripts scripts, long auxi
         return new Reply.Bulk(out.toBytes());
     }
 
-    /** Decodes {@link #toReply}; empty for an error. */
-    public static Optional<DatabaseCounts> from(Reply reply) {
-        if (!(reply instanceof Reply.Bulk(Bytes bytes))) {
-            return Optional.empty();
+    /** Adds up the results of {@link #toReply} from several groups; empty if any reply is an error. */
+    public static Optional<DatabaseCounts> sumOf(List<Reply> replies) {
+        DatabaseCounts sum = NONE;
+        for (Reply reply : replies) {
+            if (!(reply instanceof Reply.Bulk(Bytes bytes))) {
+                return Optional.empty();
+            }
+            sum = sum.plus(decode(bytes));
         }
+        return Optional.of(sum);
+    }
+
+    private static DatabaseCounts decode(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
         List<Numbered> numbered = new ArrayList<>();
         for (int number = 0; number < GroupKeys.NUMBERS; number++) {
@@ -162,6 +175,6 @@ public record DatabaseCounts(List<Numbered> numbered, Scripts scripts, long auxi
                     new Numbered(number, size, expiring, (double) expiring * in.varint(), in.varint(), in.varint()));
         }
         Scripts scripts = new Scripts(in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
-        return Optional.of(new DatabaseCounts(numbered, scripts, in.varint()));
+        return new DatabaseCounts(numbered, scripts, in.varint());
     }
 }

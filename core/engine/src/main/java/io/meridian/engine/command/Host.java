@@ -6,6 +6,7 @@ import io.meridian.engine.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The node as local commands see and change it. Thread-safe. */
 public interface Host {
@@ -25,8 +26,9 @@ public interface Host {
      *
      * @param sections lower-case names, including "default", "all" and "everything"; empty for the default set.
      *     Unknown names are ignored
+     * @param counts the sizes of the session's database; null if they are unknown, or if no section shows them
      */
-    Map<String, List<String>> info(Session session, Set<String> sections);
+    Map<String, List<String>> info(Session session, Set<String> sections, @Nullable DatabaseCounts counts);
 
     /** CLUSTER: the nodes of this region, with the addresses at which this client reaches them. */
     Shard shard(Session session);
@@ -48,10 +50,10 @@ public interface Host {
     }
 
     /** MEMORY STATS, with Redis' field names. */
-    Reply memoryStats(Session session);
+    Reply memoryStats(Session session, DatabaseCounts counts);
 
     /** MEMORY DOCTOR: a prose report on how much memory the session's database has left. */
-    String memoryAdvice(Session session);
+    String memoryAdvice(Session session, DatabaseCounts counts);
 
     /** MEMORY MALLOC-STATS: the allocator's statistics, as text. */
     String allocatorStats(Session session);

@@ -4,13 +4,11 @@ package io.meridian.engine.command;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
-import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.pubsub.Topic;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,22 +38,15 @@ public interface Session {
     Clients clients();
 
     /**
-     * Passes a possibly stale view of the session's database on this node; does nothing before authentication.
-     *
-     * <p>The view may be used without the group's lock, so read only sizes and other counters from it, never keys.
+     * The sizes of the session's database, including its own writes; empty if a group does not report them in time.
+     * Completes on the session's thread.
      */
-    void readCounters(Consumer<KeyspaceView> at);
+    CompletableFuture<Optional<DatabaseCounts>> readCounts();
 
-    /** The sizes of the session's database, including groups of which this node has no replica. */
-    default DatabaseCounts counts() {
-        List<DatabaseCounts> parts = new ArrayList<>(remoteCounts());
-        readCounters(view -> parts.add(DatabaseCounts.of(view)));
-        return parts.stream().reduce(DatabaseCounts.NONE, DatabaseCounts::plus);
-    }
-
-    /** What other nodes have reported about those groups, for the current command. */
-    default List<DatabaseCounts> remoteCounts() {
-        return List.of();
+    /** Builds a reply from {@link #readCounts}, as soon as that has completed. */
+    default Response withCounts(Function<Optional<DatabaseCounts>, Reply> report) {
+        CompletableFuture<Optional<DatabaseCounts>> counts = readCounts();
+        return counts.isDone() ? report.apply(counts.join()) : new Response.Later(counts.thenApply(report));
     }
 
     /** RESET: returns the connection to its initial state and keeps it open. */

@@ -8,6 +8,7 @@ import io.meridian.engine.Response;
 import io.meridian.engine.command.Clients;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.CpuTime;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Shard;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A node without a network: its connections, three settings and two INFO sections. */
 public final class FakeHost implements Host, Clients {
@@ -67,7 +69,7 @@ public final class FakeHost implements Host, Clients {
     }
 
     @Override
-    public Map<String, List<String>> info(Session session, Set<String> wanted) {
+    public Map<String, List<String>> info(Session session, Set<String> wanted, @Nullable DatabaseCounts counts) {
         Map<String, List<String>> sections = new LinkedHashMap<>();
         if (wanted.isEmpty() || wanted.contains("server")) {
             sections.put("Server", List.of("redis_version:" + RedisVersion.COMPATIBLE, "tcp_port:6379"));
@@ -156,12 +158,12 @@ public final class FakeHost implements Host, Clients {
     }
 
     @Override
-    public Reply memoryStats(Session session) {
+    public Reply memoryStats(Session session, DatabaseCounts counts) {
         return new Reply.Pairs(List.of(Reply.Bulk.of("keys.count"), Reply.ZERO));
     }
 
     @Override
-    public String memoryAdvice(Session session) {
+    public String memoryAdvice(Session session, DatabaseCounts counts) {
         return "All is well.";
     }
 

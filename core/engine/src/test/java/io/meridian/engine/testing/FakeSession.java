@@ -6,13 +6,13 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Clients;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
-import io.meridian.engine.keyspace.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
 /** A session that stores its settings, and echoes the requests that would need a real group. */
 public final class FakeSession
@@ -303,8 +303,8 @@ public final class FakeSession
     }
 
     @Override
-    public void readCounters(Consumer<KeyspaceView> at) {
-        throw new UnsupportedOperationException("there is no replica");
+    public CompletableFuture<Optional<DatabaseCounts>> readCounts() {
+        return CompletableFuture.completedFuture(Optional.of(DatabaseCounts.NONE));
     }
 
     private static Reply echo(String words) {

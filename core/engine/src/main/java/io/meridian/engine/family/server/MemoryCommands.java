@@ -11,8 +11,10 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.option.ArgReader;
@@ -24,8 +26,7 @@ public final class MemoryCommands {
     public static final List<Command> ALL = List.of(
             SERVER.container("MEMORY", "4.0.0"),
             SERVER.read("MEMORY|USAGE", -3, key(2, RO), "4.0.0", MemoryCommands::usage),
-            SERVER.local(
-                    "MEMORY|STATS", 2, "4.0.0", _ -> session -> session.host().memoryStats(session)),
+            SERVER.local("MEMORY|STATS", 2, "4.0.0", _ -> MemoryCommands::stats),
             SERVER.local("MEMORY|DOCTOR", 2, "4.0.0", _ -> MemoryCommands::advice),
             SERVER.local("MEMORY|MALLOC-STATS", 2, "4.0.0", _ -> MemoryCommands::allocatorStats),
             // A no-op: the JVM releases memory on its own, and one client must not force a collection on all others.
@@ -49,8 +50,15 @@ public final class MemoryCommands {
         };
     }
 
-    private static Reply advice(Session session) {
-        return text(session.host().memoryAdvice(session));
+    private static Response stats(Session session) {
+        return session.withCounts(counts ->
+                counts.map(known -> session.host().memoryStats(session, known)).orElse(DatabaseCounts.UNKNOWN));
+    }
+
+    private static Response advice(Session session) {
+        return session.withCounts(counts -> counts.map(
+                        known -> text(session.host().memoryAdvice(session, known)))
+                .orElse(DatabaseCounts.UNKNOWN));
     }
 
     private static Reply allocatorStats(Session session) {

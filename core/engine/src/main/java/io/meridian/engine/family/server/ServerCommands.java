@@ -23,6 +23,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
+import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.KeySpec;
@@ -30,6 +31,7 @@ import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.Timeout;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,6 +69,8 @@ public final class ServerCommands {
             SERVER.read("LOLWUT", -1, KeySpec.NONE, "5.0.0", ServerCommands::lolwut, FAST)
                     .atLevel(LEVEL_2));
 
+    private static final Set<String> SECTIONS_WITH_SIZES = Set.of("keyspace", "memory", "default", "all", "everything");
+
     private ServerCommands() {}
 
     private static Exchange info(Args args) {
@@ -74,16 +78,22 @@ public final class ServerCommands {
         for (int i = 1; i < args.count(); i++) {
             wanted.add(args.textAt(i).toLowerCase(Locale.ROOT));
         }
-        return session -> {
-            Map<String, List<String>> sections = session.host().info(session, wanted);
-            String text = sections.entrySet().stream()
-                    .map(section -> "# " + section.getKey() + "\r\n"
-                            + section.getValue().stream()
-                                    .map(line -> line + "\r\n")
-                                    .collect(Collectors.joining()))
-                    .collect(Collectors.joining("\r\n"));
-            return new Reply.Verbatim("txt", Bytes.of(text));
-        };
+        if (!wanted.isEmpty() && Collections.disjoint(wanted, SECTIONS_WITH_SIZES)) {
+            return session -> infoText(session.host().info(session, wanted, null));
+        }
+        // Other sections are useful without the sizes, and a client would take an empty Keyspace for an empty database.
+        boolean needsSizes = wanted.contains("keyspace");
+        return session -> session.withCounts(counts -> needsSizes && counts.isEmpty()
+                ? DatabaseCounts.UNKNOWN
+                : infoText(session.host().info(session, wanted, counts.orElse(null))));
+    }
+
+    private static Reply infoText(Map<String, List<String>> sections) {
+        String text = sections.entrySet().stream()
+                .map(section -> "# " + section.getKey() + "\r\n"
+                        + section.getValue().stream().map(line -> line + "\r\n").collect(Collectors.joining()))
+                .collect(Collectors.joining("\r\n"));
+        return new Reply.Verbatim("txt", Bytes.of(text));
     }
 
     /** TIME: the agreed wall clock. Scripts must be deterministic, so they get the log entry's time. */
