@@ -100,7 +100,7 @@ final class TopologyCommands {
 
     @Command(
             name = "add-node",
-            description = "Adds a node to a region as a learner of all groups, or changes a node's address.",
+            description = "Adds a node to a region, or changes a node's address.",
             mixinStandardHelpOptions = true,
             footer = {"", FOOTER})
     static final class AddNode extends NodeChange {
