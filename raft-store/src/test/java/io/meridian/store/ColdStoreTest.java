@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.cold.ColdRecord;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.backup.Backup;
 import io.meridian.store.backup.BackupPolicy;
@@ -20,6 +21,7 @@ import io.meridian.store.backup.RestorePoint;
 import io.meridian.store.cold.ColdFile;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.memory.MemoryRules;
+import io.meridian.store.spill.ReplicaColdValues;
 import io.meridian.store.spill.SpillScheduler;
 import io.meridian.testkit.Await;
 import java.io.IOException;
@@ -29,6 +31,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +99,18 @@ final class ColdStoreTest {
         Path folder = cluster.groupDirectoryOf(node).resolve("cold");
         for (long id : ColdFile.idsIn(folder)) {
             SleepingCluster.damage(folder.resolve(ColdFile.nameOf(id)));
+        }
+    }
+
+    private static void damage(StoreCluster cluster, String node, String key) throws IOException {
+        ColdRecord record = cluster.replica(node)
+                .state()
+                .read(group -> Objects.requireNonNull(group.coldValues().stubOf(0, 0, Bytes.of(key))))
+                .record();
+        try (FileChannel file = FileChannel.open(
+                cluster.groupDirectoryOf(node).resolve("cold").resolve(ColdFile.nameOf(record.file())),
+                StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(8), record.offset());
         }
     }
 
@@ -210,16 +226,7 @@ final class ColdStoreTest {
             nodes.forEach(node -> cluster.replica(node).sleep().cold().force(() -> true));
             cluster.compactLog();
             for (String node : nodes) {
-                Bytes key = Bytes.of("k" + nodes.indexOf(node));
-                ColdRecord record = cluster.replica(node)
-                        .state()
-                        .read(group -> Objects.requireNonNull(group.coldValues().stubOf(0, 0, key)))
-                        .record();
-                try (FileChannel file = FileChannel.open(
-                        cluster.groupDirectoryOf(node).resolve("cold").resolve(ColdFile.nameOf(record.file())),
-                        StandardOpenOption.WRITE)) {
-                    file.write(ByteBuffer.allocate(8), record.offset());
-                }
+                damage(cluster, node, "k" + nodes.indexOf(node));
             }
             if (isFoundByReads) {
                 nodes.forEach(node ->
@@ -236,6 +243,68 @@ final class ColdStoreTest {
             cluster.awaitEqualDigests();
             nodes.forEach(node -> assertValues(cluster.replica(node), "x"));
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aScriptFetchesADamagedValueThatItDoesNotDeclare() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of("far"))) {
+            Replica damaged = cluster.replica("a");
+            damaged.sleep().cold().force(() -> true);
+            damage(cluster, "a", "k0");
+
+            assertThat(client.run(cluster, "EVAL return(redis.call('APPEND','copy',redis.call('GET','k0'))) 0")
+                            .replies())
+                    .containsExactly(Reply.Int.of(VALUE.length() + 1L));
+
+            Await.until("the damaged file is gone", () -> !damaged.sleep().cold().folder().hasSuspect());
+            cluster.awaitEqualDigests();
+            assertThat(damaged.counters().snapshotsLoaded()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anEntryAsksPeersOnlyForDamagedValuesAndOnlyUntilOneIsMissing() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            ReplicaColdValues cold = cluster.replica("a").sleep().cold();
+            cold.force(() -> true);
+            // The entry's values exceed the cache.
+            Map<ColdRecord, ValueVersion> wanted = new LinkedHashMap<>();
+            cluster.replica("a").state().inspect(group -> IntStream.range(0, 1_000)
+                    .mapToObj(i -> Bytes.of("k" + i))
+                    .forEach(key -> wanted.put(
+                            Objects.requireNonNull(group.coldValues().stubOf(0, 0, key))
+                                    .record(),
+                            group.coldValues().currentVersion(0, 0, key))));
+            SilentPeer peer = new SilentPeer(Thread.currentThread(), new ArrayList<>());
+            cold.repairFrom(peer);
+            damage(cluster, "a", "k998");
+            damage(cluster, "a", "k999");
+
+            cold.prepareWrites(wanted);
+
+            assertThat(peer.keys()).hasSize(1).isSubsetOf("k998", "k999");
+        }
+    }
+
+    /** Sends nothing, and records the keys that one thread asks for. */
+    private record SilentPeer(Thread caller, List<String> keys) implements ReplicaColdValues.Peers {
+        @Override
+        public List<String> nodes() {
+            return List.of("b");
+        }
+
+        @Override
+        public Optional<Bytes> fetch(String node, ValueVersion value) {
+            if (caller.equals(Thread.currentThread())) {
+                keys.add(value.key().toString());
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public void renewSnapshot() {}
     }
 
     @Test

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -311,7 +312,7 @@ public final class ReplicaColdValues implements ColdStorage {
     @Override
     public void loadSoon(List<ColdRecord> records, Runnable then) {
         Queue<ColdRecord> left = new ConcurrentLinkedQueue<>(records);
-        var _ = startReaders(left, node.queryReaders, Math.min(READERS_PER_QUERY, records.size()))
+        var _ = startReaders(left, _ -> {}, node.queryReaders, Math.min(READERS_PER_QUERY, records.size()))
                 .whenComplete((_, _) -> then.run());
     }
 
@@ -319,24 +320,28 @@ public final class ReplicaColdValues implements ColdStorage {
     public void prepareWrites(Map<ColdRecord, ValueVersion> records) {
         makeRoom.run();
         Queue<ColdRecord> left = new ConcurrentLinkedQueue<>(records.keySet());
-        CompletableFuture<Void> others =
-                startReaders(left, node.entryReaders, Math.min(SpillScheduler.READERS, records.size() - 1));
-        cacheAll(left);
+        Queue<ColdRecord> unreadable = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Void> others = startReaders(
+                left, unreadable::add, node.entryReaders, Math.min(SpillScheduler.READERS, records.size() - 1));
+        cacheAll(left, unreadable::add);
         others.join();
         // Under their locks, replicas that all need a copy for this entry could not answer each other.
-        records.forEach((record, version) -> {
-            if (cached(record) == null && folder.hasSuspect()) {
-                fetchCopy(version, record)
-                        .ifPresent(copy -> node.cache.put(record, types().read(new ByteReader(copy))));
+        for (ColdRecord record : unreadable) {
+            Optional<Bytes> copy = fetchCopy(Objects.requireNonNull(records.get(record)), record);
+            if (copy.isEmpty()) {
+                // The entry will probably fail there, and each further attempt may wait for every peer.
+                return;
             }
-        });
+            node.cache.put(record, types().read(new ByteReader(copy.get())));
+        }
     }
 
-    private CompletableFuture<Void> startReaders(Queue<ColdRecord> left, Executor threads, int count) {
+    private CompletableFuture<Void> startReaders(
+            Queue<ColdRecord> left, Consumer<ColdRecord> onUnreadable, Executor threads, int count) {
         List<CompletableFuture<?>> readers = new ArrayList<>();
         try {
             while (readers.size() < count && !left.isEmpty()) {
-                readers.add(CompletableFuture.runAsync(() -> cacheAll(left), threads));
+                readers.add(CompletableFuture.runAsync(() -> cacheAll(left, onUnreadable), threads));
             }
         } catch (RejectedExecutionException _) {
             LOG.debug("group {}: too many reads of cold values are waiting", group);
@@ -344,13 +349,17 @@ public final class ReplicaColdValues implements ColdStorage {
         return CompletableFuture.allOf(readers.toArray(CompletableFuture<?>[]::new));
     }
 
-    private void cacheAll(Queue<ColdRecord> left) {
+    private void cacheAll(Queue<ColdRecord> left, Consumer<ColdRecord> onUnreadable) {
         for (ColdRecord record = left.poll(); record != null; record = left.poll()) {
             try {
                 var _ = shared(record);
             } catch (ColdValueException failed) {
                 // The command reads the value again under the lock, where a failure counts.
                 LOG.debug("group {}: {}", group, failed.getMessage());
+                // A compaction may have moved an intact value, and deleted its file.
+                if (folder.has(record.file())) {
+                    onUnreadable.accept(record);
+                }
             }
         }
     }
