@@ -71,7 +71,10 @@ public record VoterSpread(Predicate<NodeId> isReachable, RoundTrips roundTrips) 
                 spec.home(),
                 spec.regions(),
                 _ -> false,
-                region -> votes.fewestFirst(region).stream().filter(isReachable).toList());
+                region -> votes.fewestFirst(region).stream()
+                        .filter(isReachable)
+                        .sorted(Comparator.comparing(topology::isPinned))
+                        .toList());
     }
 
     private Optional<List<NodeId>> choose(

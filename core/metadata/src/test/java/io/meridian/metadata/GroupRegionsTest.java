@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.metadata.pin.Pins;
 import io.meridian.proto.GroupRecord;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.TopologyRecord;
@@ -16,7 +17,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups that have replicas in only some regions. */
 final class GroupRegionsTest {
@@ -201,5 +205,36 @@ final class GroupRegionsTest {
         assertThat(group.tenancy().getDedicatedTo()).isEqualTo("x");
         assertThat(group.tenancy().getIsOnDemand() && group.tenancy().getIsClosed())
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPinnedNodeGetsNoReplicaOfAnAddedGroup(boolean survivesRegion) throws RefusedException {
+        Pins pins = new Pins(new Topology(
+                "test",
+                Stream.of(US, EU, AP)
+                        .map(id -> new Region(
+                                id,
+                                IntStream.rangeClosed(1, 4)
+                                        .mapToObj(n -> node(id, n))
+                                        .toList()))
+                        .toList()));
+        pins.turn(true);
+        // In the home region, this node has the fewest votes. Elsewhere, the first one wins a tie.
+        List<NodeId> pinned = List.of(new NodeId("us-4"), new NodeId("eu-1"), new NodeId("ap-1"));
+        pinned.forEach(node -> pins.pin(node, true));
+
+        Topology added = OnDemandEdits.added(
+                pins.topology(),
+                new GroupSpec(US, Set.of(EU, AP), "", survivesRegion, false),
+                4,
+                2,
+                Set.of(),
+                new VoterSpread(_ -> true, new RoundTrips()),
+                _ -> Optional.empty());
+
+        assertThat(OnDemandEdits.begun(added, ADDED).group(ADDED).nodes())
+                .hasSize(9)
+                .doesNotContainAnyElementsOf(pinned);
     }
 }
