@@ -103,6 +103,7 @@ class ColdValuesTest {
 
         for (String line : List.of(
                 "EXISTS k0",
+                "TOUCH k0",
                 "TTL k0",
                 "TYPE k0",
                 "SCAN 0 TYPE string",
