@@ -10,15 +10,21 @@ import io.meridian.cluster.ManagementClient;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.server.CommandLines;
 import io.meridian.testkit.Await;
+import io.meridian.testkit.Program;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A created database that is three times as large as its nodes' memory. */
 final class ColdValuesIT {
@@ -29,14 +35,16 @@ final class ColdValuesIT {
     @TempDir
     private Path folder;
 
+    private ClusterPlan planOf(int nodes) throws IOException {
+        return ClusterPlan.oneRegion(nodes)
+                .withGroups(2)
+                .with(ManagementClient.SETTINGS)
+                .with("limits.maxmemory: 16MiB\nbackup: {archive-interval: 100ms, folder: "
+                        + Files.createDirectories(folder.resolve("saved")) + "}");
+    }
+
     private LocalCluster start(int nodes) throws Exception {
-        LocalCluster cluster = LocalCluster.start(
-                ClusterPlan.oneRegion(nodes)
-                        .withGroups(2)
-                        .with(ManagementClient.SETTINGS)
-                        .with("limits.maxmemory: 16MiB\nbackup: {folder: "
-                                + Files.createDirectories(folder.resolve("saved")) + "}"),
-                folder);
+        LocalCluster cluster = LocalCluster.start(planOf(nodes), folder);
         Await.until(
                 "the level is raised",
                 () -> cluster.node("us-1").store().replicas().stream()
@@ -81,6 +89,39 @@ final class ColdValuesIT {
         Await.until(
                 "the node is within its limit",
                 () -> database.cluster().node(node).store().memoryBytes() <= LIMIT);
+    }
+
+    private static void assertSuccess(Program.Result result) {
+        assertThat(result.status()).as(result.toString()).isZero();
+    }
+
+    private static Program.Result admin(LocalCluster cluster, String... args) {
+        return CommandLines.run(Stream.of(
+                        List.of("admin"),
+                        List.of(args),
+                        List.of("--admin", cluster.adminUrl("us-1"), "--admin-token", "root-key"))
+                .flatMap(List::stream)
+                .toList());
+    }
+
+    private static void setColdValues(BackedUpDatabase database, boolean isOn) {
+        String limits = isOn ? "'cold_values':1,'memory_bytes':" + 8 * LIMIT : "'cold_values':0,'memory_bytes':" + LIMIT;
+        var _ = database.owner()
+                .send("PATCH", ManagementClient.pathOf(database.created()), "{'limits':{" + limits + "}}")
+                .ok();
+        Await.until(
+                "the setting applies",
+                () -> database.cluster().node("us-1").store().memoryRules().hasColdValues(database.id()) == isOn);
+    }
+
+    private static Program.Result moveToOtherGroup(BackedUpDatabase database) {
+        String group = database.cluster()
+                .node("us-1")
+                .router()
+                .layouts()
+                .now(database.id())
+                .main();
+        return admin(database.cluster(), "move-database", database.name(), "--to", group.equals("us/0") ? "us/1" : "us/0");
     }
 
     @Test
@@ -139,26 +180,8 @@ final class ColdValuesIT {
         try (LocalCluster cluster = start(3)) {
             BackedUpDatabase database = create(cluster, "");
             assertThat(fill(database)).containsOnly("OK");
-            String other = cluster.node("us-1")
-                            .router()
-                            .layouts()
-                            .now(database.id())
-                            .main()
-                            .equals("us/0")
-                    ? "us/1"
-                    : "us/0";
 
-            var moved = CommandLines.run(List.of(
-                    "admin",
-                    "move-database",
-                    database.name(),
-                    "--to",
-                    other,
-                    "--admin",
-                    cluster.adminUrl("us-1"),
-                    "--admin-token",
-                    "root-key"));
-            assertThat(moved.status()).as(moved.toString()).isZero();
+            assertSuccess(moveToOtherGroup(database));
             String backup = database.backUp("all");
             assertThat(database.run("us-1", "APPEND k0 x", "DEL k1")).hasSize(2);
             database.restore(backup);
@@ -170,6 +193,72 @@ final class ColdValuesIT {
                 assertValues(database, node, "linearizable");
                 assertValues(database, node, "session");
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void itIsMovedOnlyWhileItsColdValuesAreOn() throws Exception {
+        try (LocalCluster cluster = start(1)) {
+            BackedUpDatabase database = create(cluster, "");
+            assertThat(fill(database)).containsOnly("OK");
+
+            setColdValues(database, false);
+            assertThat(moveToOtherGroup(database).output()).contains("could not move", "needs memory for a copy");
+            assertValues(database, "us-1", "linearizable");
+
+            setColdValues(database, true);
+            assertSuccess(moveToOtherGroup(database));
+            assertValues(database, "us-1", "linearizable");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void itIsExportedAndImportedIntoAnother() throws Exception {
+        try (LocalCluster cluster = start(1)) {
+            BackedUpDatabase from = create(cluster, "");
+            assertThat(fill(from)).containsOnly("OK");
+            BackedUpDatabase to = BackedUpDatabase.create(cluster, from.owner(), "copy", ",'plan':'fixed_1gb'");
+            String file = folder.resolve("large.rdb").toString();
+
+            assertSuccess(admin(cluster, "export", "--database", from.name(), file));
+            assertSuccess(CommandLines.run(List.of(
+                    "admin",
+                    "import",
+                    file,
+                    "--into",
+                    "redis://default:" + to.created().get("rest_token").asText() + "@127.0.0.1:"
+                            + cluster.resp("us-1").getPort())));
+
+            assertValues(to, "us-1", "linearizable");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void itComesBackWithARestoredCluster(boolean hasOwnGroup) throws Exception {
+        BackedUpDatabase saved;
+        try (LocalCluster cluster = start(1)) {
+            saved = create(cluster, ",'dedicated':" + hasOwnGroup);
+            assertThat(fill(saved)).containsOnly("OK");
+            assertSuccess(admin(cluster, "backup"));
+        }
+
+        try (LocalCluster cluster =
+                LocalCluster.start(planOf(1).with("cluster: next"), folder.resolve("next"), List.of())) {
+            Path config = Files.writeString(folder.resolve("next.yaml"), cluster.configuration("us-1"));
+            assertSuccess(CommandLines.run(
+                    List.of("admin", "restore", "--config", config.toString(), "--from-cluster", "test")));
+            cluster.start("us-1");
+            ManagementClient admin = new ManagementClient(cluster.adminUrl("us-1"), Map.of());
+            Await.until("the node is ready", () -> admin.get("/readyz").status() == 200);
+
+            BackedUpDatabase restored =
+                    new BackedUpDatabase(cluster, ManagementClient.of(cluster, "us-1", "alice"), saved.created());
+            assertValues(restored, "us-1", "linearizable");
+            assertThat(fill(restored)).containsOnly("OK");
         }
     }
 }
