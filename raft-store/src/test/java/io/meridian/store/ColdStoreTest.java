@@ -9,6 +9,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.failpoint.Failpoint;
 import io.meridian.store.backup.Backup;
 import io.meridian.store.backup.BackupPolicy;
 import io.meridian.store.backup.FolderTarget;
@@ -321,6 +322,24 @@ final class ColdStoreTest {
 
             Await.until("no damage is left", () -> coldOf(cluster, "a").unreadableCount() == 0);
             assertValues(cluster.replica("a"), "");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void damageStaysReportedWhileTheDiskIsTooFullToCompact() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.replica("a").sleep().cold().force(() -> true);
+            cluster.compactLog();
+            damage(cluster, "a", "k0");
+            assertThat(unreadableKeys(cluster.replica("a"))).containsExactly(0);
+            Await.until("the damage is reported", () -> coldOf(cluster, "a").unreadableCount() == 1);
+
+            cluster.running("a").store().failpoints().arm(Failpoint.DISK_EXHAUSTED);
+
+            assertThat(Await.holdsWithin(
+                            Duration.ofSeconds(4), () -> coldOf(cluster, "a").unreadableCount() == 0))
+                    .isFalse();
         }
     }
 
