@@ -204,7 +204,9 @@ final class ColdValuesIT {
             assertThat(fill(database)).containsOnly("OK");
 
             setColdValues(database, false);
-            assertThat(moveToOtherGroup(database).output()).contains("could not move", "needs memory for a copy");
+            assertThat(moveToOtherGroup(database).output())
+                    .as("it is refused before the copy takes the free memory")
+                    .containsPattern("could not move .* needs memory for a copy .* only [0-9]{8} bytes left");
             assertValues(database, "us-1", "linearizable");
 
             setColdValues(database, true);
@@ -253,7 +255,10 @@ final class ColdValuesIT {
                     List.of("admin", "restore", "--config", config.toString(), "--from-cluster", "test")));
             cluster.start("us-1");
             ManagementClient admin = new ManagementClient(cluster.adminUrl("us-1"), Map.of());
-            Await.until("the node is ready", () -> admin.get("/readyz").status() == 200);
+            Await.until("the node is ready", () -> {
+                assertThat(cluster.node("us-1").store().memoryBytes()).isLessThan(2 * LIMIT);
+                return admin.get("/readyz").status() == 200;
+            });
 
             BackedUpDatabase restored =
                     new BackedUpDatabase(cluster, ManagementClient.of(cluster, "us-1", "alice"), saved.created());
