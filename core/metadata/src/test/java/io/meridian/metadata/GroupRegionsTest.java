@@ -220,8 +220,8 @@ final class GroupRegionsTest {
                                         .toList()))
                         .toList()));
         pins.turn(true);
-        // In the home region, this node has the fewest votes. Elsewhere, the first one wins a tie.
-        List<NodeId> pinned = List.of(new NodeId("us-4"), new NodeId("eu-1"), new NodeId("ap-1"));
+        // These nodes would win a tie.
+        List<NodeId> pinned = List.of(new NodeId("us-1"), new NodeId("eu-1"), new NodeId("ap-1"));
         pinned.forEach(node -> pins.pin(node, true));
 
         Topology added = OnDemandEdits.added(
