@@ -60,6 +60,7 @@ public record VoterSpread(Predicate<NodeId> isReachable, RoundTrips roundTrips) 
                         .sorted(first(group::isVoter)
                                 .thenComparing(first(isReachable))
                                 .thenComparing(first(node -> leader.equals(Optional.of(node))))
+                                .thenComparing(node -> !group.isVoter(node) && topology.isPinned(node))
                                 .thenComparing(first(group::isOn)))
                         .toList());
     }

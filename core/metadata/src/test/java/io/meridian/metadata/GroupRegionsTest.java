@@ -236,5 +236,12 @@ final class GroupRegionsTest {
         assertThat(OnDemandEdits.begun(added, ADDED).group(ADDED).nodes())
                 .hasSize(9)
                 .doesNotContainAnyElementsOf(pinned);
+        Topology begun = OnDemandEdits.begun(added, ADDED);
+        NodeId lost = begun.group(ADDED).voters().getFirst();
+        assertThat(VoterSpread.ofAnyNodes()
+                        .choose(begun, begun.group(ADDED), lost::equals)
+                        .orElseThrow())
+                .as("nor the vote of a node that leaves")
+                .doesNotContainAnyElementsOf(pinned);
     }
 }
