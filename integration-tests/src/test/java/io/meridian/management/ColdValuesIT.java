@@ -105,7 +105,8 @@ final class ColdValuesIT {
     }
 
     private static void setColdValues(BackedUpDatabase database, boolean isOn) {
-        String limits = isOn ? "'cold_values':1,'memory_bytes':" + 8 * LIMIT : "'cold_values':0,'memory_bytes':" + LIMIT;
+        String limits =
+                isOn ? "'cold_values':1,'memory_bytes':" + 8 * LIMIT : "'cold_values':0,'memory_bytes':" + LIMIT;
         var _ = database.owner()
                 .send("PATCH", ManagementClient.pathOf(database.created()), "{'limits':{" + limits + "}}")
                 .ok();
@@ -121,7 +122,8 @@ final class ColdValuesIT {
                 .layouts()
                 .now(database.id())
                 .main();
-        return admin(database.cluster(), "move-database", database.name(), "--to", group.equals("us/0") ? "us/1" : "us/0");
+        return admin(
+                database.cluster(), "move-database", database.name(), "--to", group.equals("us/0") ? "us/1" : "us/0");
     }
 
     @Test

@@ -258,7 +258,9 @@ final class ColdStoreTest {
                             .replies())
                     .containsExactly(Reply.Int.of(VALUE.length() + 1L));
 
-            Await.until("the damaged file is gone", () -> !damaged.sleep().cold().folder().hasSuspect());
+            Await.until(
+                    "the damaged file is gone",
+                    () -> !damaged.sleep().cold().folder().hasSuspect());
             cluster.awaitEqualDigests();
             assertThat(damaged.counters().snapshotsLoaded()).isZero();
         }
@@ -272,12 +274,14 @@ final class ColdStoreTest {
             cold.force(() -> true);
             // The entry's values exceed the cache.
             Map<ColdRecord, ValueVersion> wanted = new LinkedHashMap<>();
-            cluster.replica("a").state().inspect(group -> IntStream.range(0, 1_000)
-                    .mapToObj(i -> Bytes.of("k" + i))
-                    .forEach(key -> wanted.put(
-                            Objects.requireNonNull(group.coldValues().stubOf(0, 0, key))
-                                    .record(),
-                            group.coldValues().currentVersion(0, 0, key))));
+            cluster.replica("a")
+                    .state()
+                    .inspect(group -> IntStream.range(0, 1_000)
+                            .mapToObj(i -> Bytes.of("k" + i))
+                            .forEach(key -> wanted.put(
+                                    Objects.requireNonNull(group.coldValues().stubOf(0, 0, key))
+                                            .record(),
+                                    group.coldValues().currentVersion(0, 0, key))));
             SilentPeer peer = new SilentPeer(Thread.currentThread(), new ArrayList<>());
             cold.repairFrom(peer);
             damage(cluster, "a", "k998");
