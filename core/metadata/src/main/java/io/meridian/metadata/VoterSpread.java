@@ -52,6 +52,7 @@ public record VoterSpread(Predicate<NodeId> isReachable, RoundTrips roundTrips) 
         Optional<NodeId> leader = topology.leaderOf(group.id());
         VoteBalancer votes = new VoteBalancer(topology);
         return choose(
+                topology,
                 group.home(),
                 topology.regionsOf(group),
                 group::isVoter,
@@ -60,7 +61,6 @@ public record VoterSpread(Predicate<NodeId> isReachable, RoundTrips roundTrips) 
                         .sorted(first(group::isVoter)
                                 .thenComparing(first(isReachable))
                                 .thenComparing(first(node -> leader.equals(Optional.of(node))))
-                                .thenComparing(node -> !group.isVoter(node) && topology.isPinned(node))
                                 .thenComparing(first(group::isOn)))
                         .toList());
     }
@@ -69,20 +69,21 @@ public record VoterSpread(Predicate<NodeId> isReachable, RoundTrips roundTrips) 
     public Optional<List<NodeId>> choose(Topology topology, GroupSpec spec) {
         VoteBalancer votes = new VoteBalancer(topology);
         return choose(
+                topology,
                 spec.home(),
                 spec.regions(),
                 _ -> false,
-                region -> votes.fewestFirst(region).stream()
-                        .filter(isReachable)
-                        .sorted(Comparator.comparing(topology::isPinned))
-                        .toList());
+                region -> votes.fewestFirst(region).stream().filter(isReachable).toList());
     }
 
     private Optional<List<NodeId>> choose(
+            Topology topology,
             RegionId home,
             Set<RegionId> regions,
             Predicate<NodeId> isVoter,
-            Function<RegionId, List<NodeId>> candidatesIn) {
+            Function<RegionId, List<NodeId>> nodesIn) {
+        Function<RegionId, List<NodeId>> candidatesIn =
+                nodesIn.andThen(nodes -> without(nodes, node -> topology.isPinned(node) && !isVoter.test(node)));
         List<NodeId> atHome = candidatesIn.apply(home);
         List<List<NodeId>> others = roundTrips.nearestTo(home, regions).stream()
                 .map(candidatesIn)
@@ -100,6 +101,12 @@ public record VoterSpread(Predicate<NodeId> isReachable, RoundTrips roundTrips) 
                 .min(forVote(1, isVoter))
                 .ifPresent(nodes -> voters.addAll(1, List.of(atHome.get(1), nodes.get(1))));
         return Optional.of(voters);
+    }
+
+    /** Leaves out some of a region's candidates, but keeps the first if there is no other. */
+    private static List<NodeId> without(List<NodeId> nodes, Predicate<NodeId> isLastResort) {
+        List<NodeId> others = nodes.stream().filter(isLastResort.negate()).toList();
+        return others.isEmpty() ? nodes.stream().limit(1).toList() : others;
     }
 
     /** Orders regions by their candidate at a position: reachable ones first, and then those that already vote. */

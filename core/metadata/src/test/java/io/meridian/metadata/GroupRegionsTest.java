@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups that have replicas in only some regions. */
@@ -243,5 +244,23 @@ final class GroupRegionsTest {
                         .orElseThrow())
                 .as("nor the vote of a node that leaves")
                 .doesNotContainAnyElementsOf(pinned);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"us-2, 3", "eu-2, 5", "ap-2, 5"})
+    void aPinnedNodeDoesNotBecomeItsRegionsSecondVoter(String name, int voters) {
+        Pins pins = new Pins(new Topology(
+                "test",
+                Stream.of(US, EU, AP)
+                        .map(id -> new Region(id, List.of(node(id, 1), node(id, 2))))
+                        .toList()));
+        pins.turn(true);
+        pins.pin(new NodeId(name), true);
+
+        assertThat(VoterSpread.ofAnyNodes()
+                        .choose(pins.topology(), new GroupSpec(US, Set.of(EU, AP), "", true, false))
+                        .orElseThrow())
+                .hasSize(voters)
+                .doesNotContain(new NodeId(name));
     }
 }
