@@ -274,6 +274,7 @@ class NonBlockingNode extends NodeImpl {
         backoff.preVoted(request.getTerm());
         Message response = super.handlePreVoteRequest(request);
         if (response instanceof RequestVoteResponse vote && !vote.getGranted() && mayBeNewVoter(request, vote)) {
+            LOG.info("group {}: {} gets a pre-vote, because its log is newer", getGroupId(), request.getServerId());
             response = vote.toBuilder().setGranted(true).build();
         }
         if (response instanceof RequestVoteResponse vote && vote.getGranted() && hasRemoteVoters.getAsBoolean()) {
@@ -284,9 +285,11 @@ class NonBlockingNode extends NodeImpl {
     }
 
     /**
-     * Whether a refused candidate may have become a voter in entries that this replica lacks. JRaft refuses all that
-     * are not in its configuration, so the two could never elect a leader, although they are a majority. Raft §4.1
-     * (Ongaro's thesis) has votes ignore the configuration; the other conditions are JRaft's.
+     * Whether a refused candidate may have become a voter in entries that this replica lacks.
+     *
+     * <p>JRaft refuses any candidate outside its configuration, so a lagging voter and a new one could elect no leader
+     * even as a majority (Ongaro's thesis, §4.1). Only a newer log can hold an unknown configuration. A replica without
+     * entries has not joined the group yet.
      */
     private boolean mayBeNewVoter(RequestVoteRequest request, RequestVoteResponse refusal) {
         long silentMillis = Utils.monotonicMs() - (long) LEADER_HEARD_MILLIS.getVolatile(this);

@@ -329,7 +329,7 @@ public final class ReplicaColdValues implements ColdStorage {
         for (ColdRecord record : unreadable) {
             Optional<Bytes> copy = fetchCopy(Objects.requireNonNull(records.get(record)), record);
             if (copy.isEmpty()) {
-                // The entry will probably fail there, and each further attempt may wait for every peer.
+                // The entry will probably fail at this value, and each further attempt may wait for every peer.
                 return;
             }
             node.cache.put(record, types().read(new ByteReader(copy.get())));
@@ -356,7 +356,7 @@ public final class ReplicaColdValues implements ColdStorage {
             } catch (ColdValueException failed) {
                 // The command reads the value again under the lock, where a failure counts.
                 LOG.debug("group {}: {}", group, failed.getMessage());
-                // A compaction may have moved an intact value, and deleted its file.
+                // If the file is gone, a compaction has moved the value, which is intact.
                 if (folder.has(record.file())) {
                     onUnreadable.accept(record);
                 }
