@@ -151,7 +151,8 @@ final class ImportTarget implements AutoCloseable {
 
     /** Refuses a non-empty database, as far as the node knows; {@link #begin} checks authoritatively. */
     void checkEmpty() {
-        boolean hasKeys = text("INFO", "keyspace").toString().contains("keys=");
+        // INFO keyspace would fail on a node that does not know the sizes.
+        boolean hasKeys = text("INFO").toString().lines().anyMatch(line -> line.matches("db[0-9]+:keys=.*"));
         if (hasKeys || text("FUNCTION", "DUMP").length() > NO_LIBRARIES_BYTES) {
             throw notEmpty();
         }

@@ -34,7 +34,7 @@ public record DatabaseCounts(List<Numbered> numbered, Scripts scripts, long auxi
 
     /** The reply of a command that has nothing to report without the sizes. */
     public static final Reply.Failure UNKNOWN =
-            FailureKind.TRYAGAIN.failure("no node with a replica has reported the database's size");
+            FailureKind.TRYAGAIN.failure("the database's size is not available on this node now");
 
     /** Gives a standard error below 1 % of a group's keys, without delaying the event loop as a full count would. */
     private static final int SAMPLE_KEYS = 4_096;

@@ -81,7 +81,7 @@ public final class ServerCommands {
         if (!wanted.isEmpty() && Collections.disjoint(wanted, SECTIONS_WITH_SIZES)) {
             return session -> infoText(session.host().info(session, wanted, null));
         }
-        // Other sections are useful without the sizes, and a client would take an empty Keyspace for an empty database.
+        // INFO keyspace fails without the sizes, because an empty section would look like an empty database.
         boolean needsSizes = wanted.contains("keyspace");
         return session -> session.withCounts(counts -> needsSizes && counts.isEmpty()
                 ? DatabaseCounts.UNKNOWN
