@@ -4,6 +4,7 @@ package io.meridian.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
+import io.meridian.engine.family.AllCommands;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.ReplicaStatus;
 import io.meridian.store.disk.PeerDisks;
@@ -96,6 +97,10 @@ final class HangingDiskTest {
             var _ = cluster.running("b").store().start(elsewhere);
             Replica learner = cluster.running("a").store().start(elsewhere);
             Await.until("the node has a copy of another group", learner::isServing);
+            // The copy could not store that entry on the hanging disk, and so would stay behind.
+            Await.until(
+                    "that group's feature level is raised",
+                    () -> learner.featureLevel() == AllCommands.TABLE.levels().highest());
 
             try (SmallDisk.Hanging _ = disk.hang()) {
                 Await.until("another voter leads", () -> {
