@@ -69,7 +69,8 @@ public final class ServerCommands {
             SERVER.read("LOLWUT", -1, KeySpec.NONE, "5.0.0", ServerCommands::lolwut, FAST)
                     .atLevel(LEVEL_2));
 
-    private static final Set<String> SECTIONS_WITH_SIZES = Set.of("keyspace", "memory", "default", "all", "everything");
+    private static final List<String> SECTIONS_WITH_SIZES =
+            List.of("keyspace", "memory", "default", "all", "everything");
 
     private ServerCommands() {}
 
