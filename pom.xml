@@ -371,12 +371,29 @@
         <artifactId>cron-utils</artifactId>
         <version>9.2.1</version>
       </dependency>
-      <!-- Tests only: independent verifiers of the queue's signatures. -->
+      <!-- Compress and encrypt backups. -->
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>1.5.7-17</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>1.24.0</version>
+      </dependency>
+      <!-- OpenID Connect. Tests also verify the queue's signatures with the second. -->
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>11.39</version>
+      </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>10.10</version>
       </dependency>
+      <!-- Tests only: an independent verifier of the queue's signatures. -->
       <dependency>
         <groupId>com.standardwebhooks</groupId>
         <artifactId>standardwebhooks</artifactId>

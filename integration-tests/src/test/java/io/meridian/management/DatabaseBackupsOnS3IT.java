@@ -7,6 +7,7 @@ import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.ManagementClient;
 import io.meridian.cluster.S3Server;
+import io.meridian.control.backup.BackupSettings;
 import io.meridian.control.backup.Targets;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
@@ -64,7 +65,8 @@ final class DatabaseBackupsOnS3IT {
             // Through the server, which caches what its folder has.
             NodeConfig config = ConfigLoader.parse("us-1", cluster.configuration("us-1"), folder, Map.of())
                     .config();
-            try (Target target = Targets.open(config.backup().orElseThrow().location())) {
+            try (Target target =
+                    Targets.openToRead(config.backup().orElseThrow().location(), BackupSettings.Encryption.NONE)) {
                 target.delete(objects.relativize(chunk).toString());
             }
             copy.requestRestore(full, 50).fails(409, "changed nothing: a file of the backup is damaged or missing");

@@ -12,7 +12,6 @@ import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.server.CommandLines;
 import io.meridian.store.backup.Backup;
-import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.Inventory;
 import io.meridian.testkit.Await;
@@ -62,7 +61,10 @@ final class ContestedRestoreIT {
             assertThat(run(cluster, "in-1", "SET k stayed")).isEqualTo("OK");
             operator.runUntilDone("us-1", "backup?run=first");
             Await.until("eu/0 has a backup", () -> Files.exists(saved.resolve("test/eu/0")));
-            beforeMove = Inventory.read(new GroupFiles(new FolderTarget(saved), "test", "us/0"))
+            beforeMove = Inventory.read(new GroupFiles(
+                            Targets.openToRead(new BackupSettings.Folder(saved), BackupSettings.Encryption.NONE),
+                            "test",
+                            "us/0"))
                     .coverages()
                     .getLast()
                     .backup();

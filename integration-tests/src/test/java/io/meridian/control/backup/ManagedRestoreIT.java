@@ -17,7 +17,6 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.server.CommandLines;
 import io.meridian.store.Replica;
-import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.testkit.Await;
 import io.meridian.testkit.Program;
@@ -50,6 +49,56 @@ final class ManagedRestoreIT {
                 .with(ManagementClient.SETTINGS)
                 .with("backup: {archive-interval: 100ms, folder: " + Files.createDirectories(folder.resolve("saved"))
                         + "}");
+    }
+
+    @Test
+    void afterAKeyRotationTheNextBackupNeedsOnlyTheNewKey() throws Exception {
+        String oldKey = "1".repeat(64);
+        String newKey = "2".repeat(64);
+        Path saved = Files.createDirectories(folder.resolve("saved"));
+        Path keys = Files.writeString(folder.resolve("keys"), oldKey);
+        ClusterPlan plan = new ClusterPlan(List.of("us"), 1, 0, "")
+                .with(ManagementClient.SETTINGS)
+                .with("backup: {archive-interval: 100ms, folder: " + saved + ", key-file: " + keys + "}");
+        Tenant sleeper;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            Placements placements = new Placements(cluster, "us-1");
+            sleeper = placements.create("sleeper", "us");
+            assertThat(run(cluster, "us-1", sleeper, "SET k " + VALUE)).isEqualTo("OK");
+            sleep(cluster, "us-1", placements.groupOf(sleeper), sleeper);
+            backUp(cluster);
+
+            cluster.stop("us-1");
+            Files.writeString(keys, newKey + "\n" + oldKey);
+            cluster.start("us-1");
+            awaitReady(cluster, "us-1");
+            assertThat(cluster.node("us-1").store().isAsleep(sleeper.id())).isTrue();
+            backUp(cluster);
+            try (Client client = cluster.client("us-1")) {
+                assertThat(client.run("SET archived yes")).isEqualTo("OK");
+            }
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
+            // The old key alone must not silently restore the earlier backup.
+            for (String wrong : List.of(oldKey, "3".repeat(64))) {
+                Files.writeString(keys, wrong);
+                Program.Result refused = admin(cluster, "us-1", "restore");
+                assertThat(refused.status()).as(refused.output()).isNotZero();
+                assertThat(refused.output())
+                        .contains("is encrypted with key "
+                                + BackupKey.parseAll(newKey).getFirst());
+            }
+
+            Files.writeString(keys, newKey);
+            restore(cluster, "us-1");
+            cluster.start("us-1");
+            awaitReady(cluster, "us-1");
+            assertThat(run(cluster, "us-1", sleeper, "STRLEN k")).isEqualTo("10000");
+            try (Client client = cluster.client("us-1")) {
+                assertThat(client.run("GET archived")).isEqualTo("yes");
+            }
+        }
     }
 
     @Test
@@ -210,7 +259,11 @@ final class ManagedRestoreIT {
     @Tag("long")
     void theMetadataGroupsArchiveAndBackupShowWhereADatabaseWasCreated() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(planOf(List.of("us"), 1), folder.resolve("old"))) {
-            GroupFiles files = new GroupFiles(new FolderTarget(folder.resolve("saved")), "test", "us/0");
+            GroupFiles files = new GroupFiles(
+                    Targets.openToRead(
+                            new BackupSettings.Folder(folder.resolve("saved")), BackupSettings.Encryption.NONE),
+                    "test",
+                    "us/0");
             backUp(cluster);
             long before = System.currentTimeMillis();
             Tenant tenant = new Placements(cluster, "us-1").createDedicated("dedicated", "us");

@@ -194,7 +194,7 @@ final class BackupWriter {
     private static Map<String, SleeperFile> reusableFrom(SharedFiles<SleeperFile> shared, Backup.Names base)
             throws IOException {
         Set<String> present = shared.names().stream().map(shared::pathOf).collect(Collectors.toSet());
-        return shared.readList(base.sleepers()).stream()
+        return shared.readListToReuse(base.sleepers()).stream()
                 .filter(file -> !file.isLost() && present.containsAll(file.parts(base.incarnation())))
                 .collect(Collectors.toMap(SleeperFile::name, file -> file));
     }

@@ -106,6 +106,17 @@ public final class GroupFiles {
         return Bytes.of(file, HEAD_BYTES, length);
     }
 
+    /** Throws {@link UnusableException} if the file is missing, or not encrypted as a new one would be. */
+    void requireCurrentKey(String name) throws IOException {
+        try {
+            if (!target.hasCurrentKey(folder + name)) {
+                throw new UnusableException(folder + name + " is not encrypted with the current key");
+            }
+        } catch (NoSuchFileException _) {
+            throw new UnusableException(folder + name + " is missing");
+        }
+    }
+
     boolean isIntact(String name) throws IOException {
         try {
             var _ = get(name);

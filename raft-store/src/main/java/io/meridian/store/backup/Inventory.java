@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** One listing of a group's files in a backup target: backups, archives and leftovers. */
 public final class Inventory {
@@ -36,6 +37,7 @@ public final class Inventory {
     private final Set<Long> withPieces = new HashSet<>();
     // By file name: when writing it started.
     private final Map<String, Long> leftovers = new HashMap<>();
+    private @Nullable UnusableException missingKey;
 
     /**
      * A backup, and how far the archive continues from it.
@@ -165,6 +167,9 @@ public final class Inventory {
                 backup.files().forEach(unused::remove);
             } catch (UnusableException unusable) {
                 damaged.put(names.id(), String.valueOf(unusable.getMessage()));
+                if (unusable.lacksKey()) {
+                    missingKey = unusable;
+                }
             }
         }
         unused.forEach(name -> leftovers.put(name, names.millis()));
@@ -210,6 +215,13 @@ public final class Inventory {
     /** All backups whose files are present, oldest first. */
     public List<Coverage> coverages() {
         return backups.stream().map(this::coverageOf).toList();
+    }
+
+    /** Throws if a backup is unusable only because this node lacks its key. */
+    void requireKeys() throws UnusableException {
+        if (missingKey != null) {
+            throw missingKey;
+        }
     }
 
     /** What is wrong with the other backups, by id. */

@@ -265,7 +265,7 @@ public final class SegmentUpload {
 
     private List<StoredSegment> readIfUsable(String list) throws IOException {
         try {
-            return shared.readList(list);
+            return shared.readListToReuse(list);
         } catch (UnusableException unusable) {
             LOG.info("the segments of an earlier backup are not reused: {}", unusable.getMessage());
             return List.of();

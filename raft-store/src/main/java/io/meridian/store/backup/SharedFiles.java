@@ -79,6 +79,15 @@ public final class SharedFiles<E> {
         }
     }
 
+    /**
+     * Reads a list whose uploads a new backup may reuse. They are encrypted like the list, so after a key rotation all
+     * are uploaded again, and no new backup needs the old key.
+     */
+    List<E> readListToReuse(String name) throws IOException {
+        files.requireCurrentKey(name);
+        return readList(name);
+    }
+
     /** Stores a list that names only the backup's own uploads, and those that it has claimed before. */
     void writeList(String name, List<E> entries) throws IOException {
         files.put(name, format.encode.apply(entries));

@@ -14,6 +14,11 @@ public interface Target extends Closeable {
     /** A file's content; throws {@link NoSuchFileException} if it does not exist. */
     byte[] get(String name) throws IOException;
 
+    /** Whether a file is encrypted with the key that {@link #put} uses. Always true if that uses none. */
+    default boolean hasCurrentKey(String name) throws IOException {
+        return true;
+    }
+
     /**
      * The names of all files in and below a folder, relative to it, in no particular order.
      *

@@ -7,7 +7,23 @@ import java.io.IOException;
 public final class UnusableException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final boolean lacksKey;
+
     public UnusableException(String message) {
+        this(message, false);
+    }
+
+    private UnusableException(String message, boolean lacksKey) {
         super(message);
+        this.lacksKey = lacksKey;
+    }
+
+    /** For a file that may be intact, but is encrypted with a key that this node does not have. */
+    public static UnusableException ofMissingKey(String message) {
+        return new UnusableException(message, true);
+    }
+
+    public boolean lacksKey() {
+        return lacksKey;
     }
 }

@@ -36,6 +36,9 @@ abstract class BackupFixture {
         // Lets a test run another node's work just before a file is written.
         Consumer<String> beforePut = _ -> {};
 
+        // Files that contain this in their names are encrypted with a key that the node lacks.
+        String ofMissingKey = "no file";
+
         private Target real() {
             return new FolderTarget(folder, 0);
         }
@@ -51,6 +54,9 @@ abstract class BackupFixture {
 
         @Override
         public byte[] get(String name) throws IOException {
+            if (name.contains(ofMissingKey)) {
+                throw UnusableException.ofMissingKey(name + " needs another key");
+            }
             return real().get(name);
         }
 

@@ -73,6 +73,20 @@ final class SleeperBackupsTest extends BackupFixture {
         assertThat(named("/sleeping/")).hasSize(DATABASES);
     }
 
+    @Test
+    void backupsGoOnButNoneIsDeletedWhileAKeyIsMissing() throws Exception {
+        Backup first = backUp(history);
+        target.ofMissingKey = first.id();
+
+        for (int day = 0; day < 5; day++) {
+            history.pass(Duration.ofDays(1));
+            requireIntact(backUp(history));
+        }
+
+        target.ofMissingKey = "no file";
+        requireIntact(first);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"/sleepers", "/description"})
     void aBackupKeepsItsFilesWhileAnotherLeaderPrunesTheBackupThatUploadedThem(String step) throws Exception {

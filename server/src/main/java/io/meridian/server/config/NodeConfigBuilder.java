@@ -453,7 +453,7 @@ final class NodeConfigBuilder {
                 QueueSettings.of(values),
                 KafkaSettings.of(values, kafkaAddresses(node)),
                 PlacementSettings.of(values),
-                BackupSettingsReader.of(values, folder),
+                BackupSettingsReader.of(values, folder, this::report),
                 AdminSettings.of(values, tokens::ofOperator),
                 LoggingSettings.of(values));
     }

@@ -425,6 +425,18 @@ final class Settings {
                     + "machine's or container's role.");
     static final Setting<String> BACKUP_SECRET_KEY = TABLE.optional(
             "backup.s3.secret-key", SettingType.SECRET, "The secret of that key; best set through the environment.");
+    static final Setting<Path> BACKUP_KEY_FILE = TABLE.optional(
+            "backup.key-file",
+            SettingType.PATH,
+            "A file with the keys that [encrypt backups](../operations/backup.md#encrypt-backups), each a line of "
+                    + "64 hexadecimal digits. The first encrypts, and all decrypt. It is read at the start. A relative "
+                    + "path is resolved against the configuration file's folder.");
+    static final Setting<Boolean> BACKUP_ACCEPT_UNENCRYPTED = TABLE.withDefault(
+            "backup.accept-unencrypted",
+            SettingType.BOOLEAN,
+            "true",
+            "Whether unencrypted files can be restored although there is a key. Anyone who can write to the "
+                    + "target can forge those, so set it to `false` once the unencrypted backups have expired.");
     static final Setting<Duration> BACKUP_INTERVAL = TABLE.withDefault(
             "backup.interval",
             SettingType.duration("1s", "365d"),

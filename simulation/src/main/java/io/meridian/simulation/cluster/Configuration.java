@@ -7,6 +7,9 @@ import io.meridian.server.config.NodeConfig;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.Shape;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
@@ -21,6 +24,7 @@ public final class Configuration {
     private final Shape shape;
     private final Path backups;
     private final String rebalancer;
+    private final String encryption;
 
     Configuration(Plan plan, Path backups) {
         this.shape = plan.shape();
@@ -28,6 +32,15 @@ public final class Configuration {
                 ? ", rebalance: false, rebalance-interval: 1s, replace-after: 3s, group-writes-per-second: 1"
                 : "";
         this.backups = backups;
+        this.encryption = plan.seed() % 2 == 0 ? "" : ", key-file: " + writeKey(backups.resolveSibling("backup-key"));
+    }
+
+    private static Path writeKey(Path file) {
+        try {
+            return Files.writeString(file, "0123456789abcdef".repeat(4));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /** @param listed the nodes under {@code regions} */
@@ -47,7 +60,7 @@ public final class Configuration {
               admin: 0.0.0.0:%d
             threads: {event-loops: 1, transport: nio}
             raft: {snapshot-interval: %ds, retained-log-bytes: %s}
-            backup: {folder: %s, archive-interval: 1s}
+            backup: {folder: %s, archive-interval: 1s%s}
             placement: {empty-group-timeout: 5s, spread-metadata: %s%s}
             queue: {destinations: {allow: 10.0.0.0/8}}
             management:
@@ -69,6 +82,7 @@ public final class Configuration {
                         shape.snapshotSeconds(),
                         shape.retainsLog() ? "1GiB" : "0",
                         backups,
+                        encryption,
                         shape.spread() != Shape.Spread.NONE,
                         rebalancer,
                         API_KEY,

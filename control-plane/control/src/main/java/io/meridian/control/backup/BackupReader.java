@@ -70,7 +70,11 @@ public final class BackupReader implements AutoCloseable {
             return Outcome.refused(Targets.NOT_CONFIGURED);
         }
         try (BackupReader reader = new BackupReader(
-                config, Targets.open(settings.get().location()), cluster.orElse(config.cluster()), progress, clock)) {
+                config,
+                Targets.openToRead(settings.get().location(), settings.get().encryption()),
+                cluster.orElse(config.cluster()),
+                progress,
+                clock)) {
             return work.apply(reader);
         }
     }

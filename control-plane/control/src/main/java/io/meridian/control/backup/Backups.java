@@ -78,7 +78,7 @@ public final class Backups implements AutoCloseable {
         this.archiving = new LeaderTasks(clock);
         this.config = config;
         this.policy = settings.policy();
-        this.target = Targets.open(settings.location());
+        this.target = Targets.open(settings, store);
         this.store = store;
         this.topology = topology;
         this.meters = meters;

@@ -281,6 +281,10 @@ final class BackupStorage implements AutoCloseable {
             var _ = new RdbImport(file, RdbExport.BACKUP_COMMAND_BYTES_MAX, values, receiverFor(commands, segments))
                     .read();
         } catch (UnusableException | CorruptBytesException damaged) {
+            if (damaged instanceof UnusableException unusable && unusable.lacksKey()) {
+                throw JobException.permanent(
+                        "node " + node + " lacks the key that encrypts this backup; its log names the key", damaged);
+            }
             requireSharedWith(backup, part.getNode());
             throw JobException.permanent("a file of the backup is damaged or missing", damaged);
         } catch (IOException failed) {

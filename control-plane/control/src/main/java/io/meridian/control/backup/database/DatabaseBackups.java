@@ -77,7 +77,7 @@ public final class DatabaseBackups implements AutoCloseable {
                 node.databases().records(),
                 new BackupLists(node.records()),
                 new BackupStorage(
-                        settings.map(set -> Targets.open(set.location())),
+                        settings.map(set -> Targets.open(set, node.store())),
                         config.cluster(),
                         config.node().name(),
                         config.data()),
