@@ -195,6 +195,15 @@ public final class RouterSession implements Session {
         return isAccepted;
     }
 
+    /** Selects a numbered database for a frontend without SELECT. Throws if the user may not run that command. */
+    public void select(int number) {
+        if (number != 0) {
+            Args line = Args.of("SELECT", Integer.toString(number));
+            login.check(context.commands().require(line), line);
+        }
+        client().select(number);
+    }
+
     /** Like {@link #execute}, for an internal command that the frontend itself needs. No ACL rule applies to it. */
     public boolean executeInternal(Args line, ReplySink sink) {
         login.permit(line);

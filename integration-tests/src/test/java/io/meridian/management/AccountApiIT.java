@@ -43,6 +43,74 @@ final class AccountApiIT {
         ManagementClient.of(CLUSTER.get(), "us-1", "root").create("first", ",'read_regions':['eu']");
     }
 
+    @Test
+    void anOperatorCreatesDisablesAndDeletesAnAccount() {
+        alice.post("/v2/accounts", "{'email':'ci@example.com'}").fails(403, "only an operator");
+        alice.get("/v2/accounts").fails(403, "only an operator");
+        root.post("/v2/accounts", "{'email':'Alice@example.com'}").fails(409, "has this address");
+        root.send("PATCH", "/v2/accounts/alice", "{'disabled':true}").fails(409, "part of the configuration");
+        String path = "/v2/accounts/"
+                + root.post("/v2/accounts", "{'email':'CI@example.com'}")
+                        .ok()
+                        .get("name")
+                        .asText();
+        String key = root.post("/v2/api-key", "{'name':'ci','account':'ci@example.com'}")
+                .ok()
+                .get("api_key")
+                .asText();
+        ManagementClient ci =
+                new ManagementClient(eu, Map.of("X-Forwarded-For", "192.0.2.200")).as("ci@example.com", key);
+        String team = newTeam();
+        var _ = alice.post(MEMBER, member(team, "ci@example.com", "dev")).ok();
+        assertThat(ci.get("/v2/teams").ok().findValuesAsText("team_id")).containsExactly(team);
+
+        var _ = root.send("PATCH", path, "{'disabled':true}").ok();
+        ci.get("/v2/teams").fails(401, "wrong");
+        root.delete(path).fails(409, "is in a team");
+        var _ = alice.send("DELETE", MEMBER, member(team, "ci@example.com", "")).ok();
+        var _ = root.send("PATCH", path, "{'disabled':false}").ok();
+        assertThat(ci.get("/v2/teams").ok()).isEmpty();
+
+        var _ = root.delete(path).ok();
+        ci.get("/v2/teams").fails(401, "wrong");
+        assertThat(root.get("/v2/accounts").ok().findValuesAsText("name")).containsExactly("alice", "bob", "carol");
+    }
+
+    @Test
+    void onlyATeamsManagersSeeAndChangeItsInvitations() {
+        String team = newTeam();
+        var _ = alice.post(MEMBER, member(team, "bob", "dev")).ok();
+        String body = "{'email':'Dan@example.com','team_id':'" + team + "'}";
+        bob.post("/v2/invitation", body).fails(403, "owner and admins");
+        carol.post("/v2/invitation", body).fails(404, "no such team");
+        alice.post("/v2/invitation", "{'email':'dan@example.com'}").fails(400, "only an operator");
+        var _ = alice.post("/v2/invitation", body).ok();
+        String id = alice.post("/v2/invitation", body).ok().get("invitation_id").asText();
+
+        assertThat(alice.at(eu).get("/v2/invitations").ok().findValuesAsText("email"))
+                .containsExactly("dan@example.com");
+        assertThat(bob.get("/v2/invitations").ok()).isEmpty();
+        bob.delete("/v2/invitation/" + id).fails(404, "no such invitation");
+        var _ = alice.delete("/v2/team/" + team).ok();
+        assertThat(root.get("/v2/invitations").ok()).isEmpty();
+    }
+
+    @Test
+    void aJoinBundleIsHandedOutOnceAtAnyNode() {
+        String claim = "{'id':'" + "a".repeat(64) + "'}";
+        String bundle = claim.replace("}", ",'ciphertext':'sealed'}");
+        ManagementClient anyone = new ManagementClient(eu, Map.of());
+        alice.post("/v2/join-bundle", bundle).fails(403, "only an operator");
+        var _ = root.post("/v2/join-bundle", bundle).ok();
+
+        assertThat(anyone.post("/v2/join-bundle/claim", claim)
+                        .ok()
+                        .get("ciphertext")
+                        .asText())
+                .isEqualTo("sealed");
+        anyone.post("/v2/join-bundle/claim", claim).fails(404, "has expired or was used");
+    }
+
     private String newTeam() {
         return alice.post("/v2/team", "{'team_name':'" + UUID.randomUUID() + "'}")
                 .ok()

@@ -128,7 +128,7 @@ final class CommandExchange implements Exchange {
             RequestSettings.applyConsistency(request, opened, connection, session);
             RequestSettings.applyTrace(request, session);
             connection.beforeCommands(request);
-            session.client().select(0);
+            RequestSettings.applyNumber(request, connection, session);
             switch (translation) {
                 case null -> parsed = ParsedCommands.of(request, parsed.format(), connection, session);
                 case Translation.Commands translated -> {

@@ -17,12 +17,15 @@ import io.meridian.router.stats.SessionTraces;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Applies a request's settings to its session: access rights, consistency level, session token and trace context. The
  * methods are static, so that a request allocates no object for them.
  */
 final class RequestSettings {
+    private static final AsciiString NUMBER = AsciiString.cached("meridian-db");
+    private static final Pattern NUMBERS = Pattern.compile("1[0-5]|[0-9]");
     static final AsciiString CONSISTENCY = AsciiString.cached(ResponseEncoder.CONSISTENCY);
 
     /** The path is not audited, because it contains keys and values. */
@@ -102,6 +105,22 @@ final class RequestSettings {
 
     private static void audit(AuditEvent event, RestConnection connection) {
         connection.server().router().counters().audit().record(event);
+    }
+
+    /** Selects the numbered database. Only the console port has that header: no edge cache or signature knows it. */
+    static void applyNumber(RestRequest request, RestConnection connection, RouterSession session)
+            throws RestException {
+        String number = request.headers().get(NUMBER);
+        if (number != null
+                && (connection.admission() == null || !NUMBERS.matcher(number).matches())) {
+            throw RestException.badRequest(
+                    "ERR Meridian-Db works only on the console port, with a number from 0 to 15");
+        }
+        try {
+            session.select(number == null ? 0 : Integer.parseInt(number));
+        } catch (CommandException denied) {
+            throw RestException.of(denied.reply());
+        }
     }
 
     /** Sets the consistency level of this request's reads, and the session token that they must cover. */

@@ -3,6 +3,8 @@ package io.meridian.server;
 
 import io.meridian.server.cli.AdminCommand;
 import io.meridian.server.cli.DatabaseCommand;
+import io.meridian.server.cli.InitCommand;
+import io.meridian.server.cli.JoinTokenCommand;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import java.io.PrintWriter;
@@ -59,7 +61,10 @@ public final class Meridian implements Runnable {
 
     static CommandLine commandLine() {
         return commandLine(
+                InitCommand.class,
                 ServerCommand.class,
+                JoinTokenCommand.class,
+                JoinCommand.class,
                 EdgeCommand.class,
                 DemoCommand.class,
                 DatabaseCommand.class,

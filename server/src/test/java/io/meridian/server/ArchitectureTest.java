@@ -106,13 +106,15 @@ final class ArchitectureTest {
             kafka.instance kafka.rest kafka.stream
             kafka.sasl kafka.wire kafka.manage kafka
 
-            management.json management.identity management.audit management.api management.account management.plan
+            management.json management.identity management.audit management.api management.account management.signin
+            management.plan
             management.cluster
             management.region management.redis management.backup management.usage management.diagnostics
             management.kafka management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
-            server.admin server.info server.jvm server.node server.edge server.cli server.demo server
+            server.admin server.info server.jvm server.node server.edge server.setup
+            server.cli server.demo server
             """;
 
     private static final List<String> PACKAGES = Pattern.compile("\\s+")
@@ -597,6 +599,8 @@ final class ArchitectureTest {
         onlyIn("graphql..", "io.meridian.graphql..");
         onlyIn("com.github.benmanes..", "io.meridian.edge..");
         onlyIn("software.amazon..", "io.meridian.control.backup");
+        onlyIn("com.google.crypto..", "io.meridian.control.backup");
+        onlyIn("com.nimbusds..", "io.meridian.management.signin");
         onlyIn("io.micrometer..", "io.meridian.server..");
         onlyIn("io.opentelemetry..", "io.meridian.server.trace");
         onlyIn("picocli..", "io.meridian.server", "io.meridian.server.cli");

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.testkit.SourceTree;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,54 +13,15 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Passes the {@code meridian} command lines in the documentation to the real parser. */
 final class DocCommandsTest {
     private static final Path ROOT = SourceTree.ROOT;
-    /** Matches the optional node name and the arguments of a command, up to a comment, redirection or next command. */
-    private static final Pattern LINE = Pattern.compile("(?:MERIDIAN_NODE=(\\S+) )?"
-            + "(?:\\bbin/|-- )meridian ((?:server|edge|demo|database|config|admin|certs|version)\\b[^`'\\n#|&;>]*?)"
-            + "(?=\\s*(?:[`'\\n#|&;>]|\\d>))");
-
-    private static final Pattern CLUSTER =
-            Pattern.compile("```yaml\\n(cluster: shop\\n.*?)```\\n\\n```sh\\n(.*?)```", Pattern.DOTALL);
-
-    @TempDir
-    private Path folder;
-
-    @Test
-    void theDeploymentPagesCommandsAcceptItsConfiguration() throws IOException {
-        MatchResult cluster = CLUSTER.matcher(Files.readString(ROOT.resolve("docs/operations/deploy.md")))
-                .results()
-                .findFirst()
-                .orElseThrow();
-        Path file = folder.resolve("shop.yaml");
-        List<String> given = new ArrayList<>();
-        for (MatchResult line : LINE.matcher(cluster.group(2)).results().toList()) {
-            String node = line.group(1);
-            Files.writeString(
-                    file,
-                    node == null ? cluster.group(1) : cluster.group(1).replace("node: us-east-1", "node: " + node));
-            List<String> args = new ArrayList<>(args(line));
-            args.replaceAll(word -> word.equals("shop.yaml") ? file.toString() : word);
-            if (args.getFirst().equals("server")) {
-                args.add("--dry-run");
-            }
-            StringWriter err = new StringWriter();
-
-            int status = Meridian.commandLine()
-                    .setOut(new PrintWriter(new StringWriter()))
-                    .setErr(new PrintWriter(err))
-                    .execute(args.toArray(String[]::new));
-
-            assertThat(err.toString()).as(line.group()).isEmpty();
-            assertThat(status).as(line.group()).isZero();
-            given.add(args.getFirst());
-        }
-        assertThat(given).containsExactly("certs", "config", "server");
-    }
+    /** Matches the arguments of a command, up to a comment, redirection or next command. */
+    private static final Pattern LINE = Pattern.compile(
+            "(?m)(?:\\bbin/|-- |^(?!.*OPTION))meridian ((?:init|join|server|edge|demo|database|config|admin|certs|version)\\b[^`'\\n#|&;>]*?)"
+                    + "(?=\\s*(?:[`'\\n#|&;>]|\\d>))");
 
     @Test
     void everyDocumentedCommandLineParses() throws IOException {
@@ -85,7 +44,7 @@ final class DocCommandsTest {
     }
 
     private static List<String> args(MatchResult line) {
-        return List.of(line.group(2).strip().split("\\s+"));
+        return List.of(line.group(1).strip().split("\\s+"));
     }
 
     private static List<Path> pages() throws IOException {

@@ -8,9 +8,11 @@ import io.meridian.control.operation.Operator;
 import io.meridian.control.placement.Locations;
 import io.meridian.control.records.RecordStore;
 import io.meridian.http.Routes;
+import io.meridian.management.account.AccountAdminEndpoints;
 import io.meridian.management.account.AccountEndpoints;
 import io.meridian.management.account.ApiKeyEndpoints;
 import io.meridian.management.account.Directory;
+import io.meridian.management.account.InvitationEndpoints;
 import io.meridian.management.account.TeamEndpoints;
 import io.meridian.management.api.ApiDispatcher;
 import io.meridian.management.api.Endpoint;
@@ -34,6 +36,7 @@ import io.meridian.management.redis.QueueUsers;
 import io.meridian.management.redis.SettingEndpoints;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.region.RegionNames;
+import io.meridian.management.signin.SignInEndpoints;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.router.acl.Credentials;
@@ -75,12 +78,13 @@ public final class ManagementApi {
     public ManagementApi(ManagementConfig config, List<Operator> operators, Backend node) {
         RecordStore store = node.records();
         ManagedDatabases databases = node.databases();
-        Accounts accounts = new Accounts(config.accounts());
+        Accounts accounts = new Accounts(config.accounts(), store);
         AuditTrail trail = new AuditTrail(
                 store, config.limits().auditEntries(), node.records().clock()::instant);
         this.directory = new Directory(store, accounts, config.limits());
         this.lookup = new DatabaseLookup(databases);
-        Principals principals = new Principals(accounts, operators, directory.keys(), directory.teams());
+        Principals principals =
+                new Principals(accounts, operators, directory.keys(), directory.teams(), directory.sessions());
         this.dataAccess =
                 new DataAccess(lookup, node.credentials(), node.records().clock());
         TokenPrincipals tokens = new TokenPrincipals(node.credentials(), databases, node.states()::queueUserId);
@@ -114,6 +118,9 @@ public final class ManagementApi {
         endpoints.addAll(new AccountEndpoints(accounts, trail).endpoints());
         endpoints.addAll(new TeamEndpoints(directory, databases.records(), trail, store.clock()).endpoints());
         endpoints.addAll(new ApiKeyEndpoints(directory).endpoints());
+        endpoints.addAll(new InvitationEndpoints(directory).endpoints());
+        endpoints.addAll(new AccountAdminEndpoints(directory, databases.records(), trail).endpoints());
+        endpoints.addAll(new SignInEndpoints(config.signIn(), directory, node.audit()).endpoints());
     }
 
     /** Finds the databases that a caller may see. */

@@ -57,7 +57,10 @@ public final class Traffic {
         if (spec.family() == Family.SCRIPTING && spec.has(Flag.RUNS_COMMANDS)) {
             add(scriptCommands, 1);
         }
-        activity.count(ActivityCounts.COMMANDS + spec.id(), 1);
+        // No client has sent such a command, so its name would mean nothing in the statistics.
+        if (!spec.has(Flag.FROM_NODES)) {
+            activity.count(ActivityCounts.COMMANDS + spec.id(), 1);
+        }
     }
 
     /** Counts commands that a script called. */

@@ -62,6 +62,17 @@ final class ApiClient implements AutoCloseable {
         return send("GET", path, null);
     }
 
+    /**
+     * The PEM certificate of the cluster's private CA. A cluster without TLS, or of an earlier version, offers none.
+     */
+    Optional<String> privateCa() throws StartException, InterruptedException {
+        HttpResponse<String> response =
+                exchangeOnce(request("GET", "/v2/ca-certificate", null).build());
+        return response.statusCode() == 200
+                ? Optional.ofNullable(parse(response.body()).path("pem").textValue())
+                : Optional.empty();
+    }
+
     /** Like {@link #get}, for a result that is not JSON. */
     String getText(String path) throws StartException, InterruptedException {
         return exchange(request("GET", path, null).build(), false);

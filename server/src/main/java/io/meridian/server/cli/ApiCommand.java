@@ -23,6 +23,9 @@ abstract class ApiCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints the API's answer as JSON.")
     private boolean isJson;
 
+    /** Runs before {@link #execute}. */
+    void prepare(ApiClient api) throws StartException, InterruptedException {}
+
     /** Calls the API, and returns its answer. */
     abstract JsonNode execute(ApiClient api) throws StartException, InterruptedException;
 
@@ -33,6 +36,7 @@ abstract class ApiCommand implements Callable<Integer> {
     public Integer call() throws StartException, InterruptedException {
         JsonNode answer;
         try (ApiClient api = options.open(System.getenv())) {
+            prepare(api);
             answer = execute(api);
         }
         if (isJson) {

@@ -5,7 +5,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
+import io.meridian.store.files.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,10 +62,46 @@ public final class DatabaseCommand implements Runnable {
 
     /** A command whose answer is a database with its tokens. */
     abstract static class Connecting extends ApiCommand {
+        @Option(
+                names = "--save-ca",
+                paramLabel = "FILE",
+                description =
+                        "Saves the certificate of the cluster's private CA in this file, and names it in the .env lines.")
+        private @Nullable Path caFile;
+
+        private boolean hasPrivateCa;
+
+        /** It comes first, so that a failure changes nothing and loses no token. */
+        @Override
+        void prepare(ApiClient api) throws StartException, InterruptedException {
+            Optional<String> pem = api.privateCa();
+            hasPrivateCa = pem.isPresent();
+            if (caFile == null || pem.isEmpty()) {
+                return;
+            }
+            try {
+                if (Files.notExists(caFile)) {
+                    Files.writeString(caFile, pem.get(), StandardOpenOption.CREATE_NEW);
+                } else if (!Files.readString(caFile).equals(pem.get())) {
+                    throw new StartException(
+                            ExitCode.IO, caFile + " exists with another content: choose another --save-ca");
+                }
+            } catch (IOException failed) {
+                throw new StartException(ExitCode.IO, FileErrors.text(failed), failed);
+            }
+        }
+
         @Override
         void print(JsonNode database) {
             DatabasePrinter.details(database, err());
             DatabasePrinter.environment(database, out(), err());
+            if (hasPrivateCa && caFile == null) {
+                err().println(
+                                "Clients must trust the cluster's private CA: 'database show --save-ca meridian-ca.pem' saves it.");
+            } else if (hasPrivateCa && caFile != null) {
+                out().println(Terminal.assignment(
+                        "NODE_EXTRA_CA_CERTS", caFile.toAbsolutePath().toString()));
+            }
         }
     }
 

@@ -9,18 +9,22 @@ import io.meridian.server.config.TlsSettings;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import io.meridian.store.files.FileErrors;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -138,18 +142,7 @@ final class PortOptions {
             if (file.isEmpty()) {
                 return SSLContext.getDefault();
             }
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            try (InputStream in = Files.newInputStream(file.get())) {
-                for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                    trusted.setCertificateEntry(Integer.toString(trusted.size()), one);
-                }
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
+            return contextOf(Files.readAllBytes(file.get()), List.of());
         } catch (IOException failed) {
             throw new StartException(
                     ExitCode.CONFIG, "the CA certificates cannot be read: " + FileErrors.text(failed), failed);
@@ -157,5 +150,35 @@ final class PortOptions {
             throw new StartException(
                     ExitCode.CONFIG, "the CA certificates cannot be used: " + failed.getMessage(), failed);
         }
+    }
+
+    /** Trusts these PEM certificates, and the JDK's CAs. */
+    static SSLContext alsoTrusting(String pem) throws StartException {
+        try {
+            TrustManagerFactory usual = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            usual.init((KeyStore) null);
+            return contextOf(
+                    pem.getBytes(StandardCharsets.UTF_8),
+                    List.of(((X509TrustManager) usual.getTrustManagers()[0]).getAcceptedIssuers()));
+        } catch (IOException | GeneralSecurityException failed) {
+            throw new StartException(
+                    ExitCode.CONFIG, "the CA certificates cannot be used: " + failed.getMessage(), failed);
+        }
+    }
+
+    private static SSLContext contextOf(byte[] pem, List<Certificate> further)
+            throws IOException, GeneralSecurityException {
+        List<Certificate> all = new ArrayList<>(further);
+        all.addAll(CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem)));
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null, null);
+        for (Certificate one : all) {
+            trusted.setCertificateEntry(Integer.toString(trusted.size()), one);
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
     }
 }

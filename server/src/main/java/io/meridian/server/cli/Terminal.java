@@ -35,9 +35,13 @@ final class Terminal {
 
     /** A line of a .env file that a shell can source. It has quotes only if needed, because Docker keeps them. */
     static String assignment(String name, String value) {
-        return name + "="
-                + (PLAIN_WORD.matcher(value).matches()
-                        ? value
-                        : "'" + printable(value).replace("'", "'\\''") + "'");
+        return name + "=" + word(value);
+    }
+
+    /** One word for a shell, with quotes only if needed. */
+    static String word(String value) {
+        return PLAIN_WORD.matcher(value).matches()
+                ? value
+                : "'" + printable(value).replace("'", "'\\''") + "'";
     }
 }

@@ -17,6 +17,11 @@ final class LikelyMistakes {
     private static final Pattern PLACEHOLDER =
             Pattern.compile("\\$\\{[^}]*}|\\$\\([^)]*\\)|\\{\\{.*}}|^\\$[A-Z_][A-Z0-9_]*(/|$)");
 
+    /** The secrets of the manual and the demo, and the usual stand-ins. */
+    private static final Pattern EXAMPLE =
+            Pattern.compile("(?i)(change|replace)[-_ ]?(me|it|this).*|demo-(operator-token|token(-[0-9])?|key|secret)"
+                    + "|.*not-a-secret|password|example");
+
     private static final Pattern CURLY_QUOTE = Pattern.compile("[\\u2018-\\u201F\\u00AB\\u00BB]");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\u00A0]");
     private static final Pattern WILDCARD = Pattern.compile("0\\.0\\.0\\.0|[0:]*:[0:]*");
@@ -95,6 +100,10 @@ final class LikelyMistakes {
         if (PLACEHOLDER.matcher(secret).find()) {
             return Optional.of("looks like a placeholder such as ${NAME}, but variables are NOT expanded: THAT LITERAL"
                     + " TEXT IS THE SECRET, and is easy to guess; " + instead);
+        }
+        if (EXAMPLE.matcher(secret).matches()) {
+            return Optional.of(
+                    "is an example that anyone can guess: replace it with the output of 'openssl rand -hex 32'");
         }
         if (CURLY_QUOTE.matcher(secret).find()) {
             return Optional.of("has curly quotes, which ARE PART OF THE SECRET: use straight quotes, or none");

@@ -5,6 +5,7 @@ import io.meridian.management.ManagementConfig;
 import io.meridian.management.identity.Account;
 import io.meridian.management.identity.OwnerLimits;
 import io.meridian.management.region.RegionSettings;
+import io.meridian.management.signin.SignInConfig;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.config.schema.Setting;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
  *
  * @param listen empty if the node does not serve the API
  */
-public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api) {
+public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api, boolean offersCa) {
     static final SettingTable TABLE = new SettingTable();
 
     static final String ACCOUNTS = "management.accounts";
@@ -132,6 +133,12 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
     private static final Setting<URI> REST_URL =
             TABLE.optional("management.rest-url", HTTP_ORIGIN, "The same for REST clients.");
 
+    private static final Setting<Boolean> OFFER_CA = TABLE.withDefault(
+            "management.offer-ca",
+            SettingType.BOOLEAN,
+            "true",
+            "Whether clients are offered the certificate of a private CA, and snippets that use it. Turn it off if a "
+                    + "proxy presents another certificate to them.");
     private static final Setting<List<String>> ALIASES = TABLE.optional(
             REGIONS + ".<region>.aliases",
             NAMES,
@@ -146,10 +153,10 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
             TABLE.optional(REGIONS + ".<region>.rest-url", HTTP_ORIGIN, "The same for `management.rest-url`.");
 
     /** @param keyOf looks up an account's key by name */
-    static ManagementSettings of(Values values, Function<String, AccessToken> keyOf) {
+    static ManagementSettings of(Values values, Function<String, AccessToken> keyOf, Optional<SignInConfig> signIn) {
         List<Account> accounts = values.keysUnder(ACCOUNTS).stream()
-                .map(name ->
-                        new Account(name, values.find(EMAIL, name), keyOf.apply(name), values.get(READ_ONLY, name)))
+                .map(name -> new Account(
+                        name, values.find(EMAIL, name), Optional.of(keyOf.apply(name)), values.get(READ_ONLY, name)))
                 .toList();
         OwnerLimits limits = new OwnerLimits(
                 values.get(DATABASES),
@@ -161,7 +168,8 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
                 values.get(AUDIT_ENTRIES));
         return new ManagementSettings(
                 values.find(Settings.LISTEN_CONSOLE),
-                new ManagementConfig(accounts, limits, PlanSettings.of(values), regions(values)));
+                new ManagementConfig(accounts, limits, PlanSettings.of(values), regions(values), signIn),
+                values.get(OFFER_CA));
     }
 
     private static RegionSettings regions(Values values) {

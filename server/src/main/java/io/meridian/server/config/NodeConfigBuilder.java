@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.control.common.InitialClusterState;
 import io.meridian.control.common.JoinSettings;
+import io.meridian.control.identity.BootstrapMarker;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.ConfiguredDatabases;
 import io.meridian.metadata.Database;
@@ -23,6 +25,8 @@ import io.meridian.server.config.schema.Problem;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.Suggestion;
 import io.meridian.server.config.schema.Values;
+import io.meridian.store.files.FileErrors;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,6 +102,10 @@ final class NodeConfigBuilder {
                 }
             }
         }
+        values.find(Settings.JOIN_ADDRESS)
+                .ifPresent(own -> values.find(Settings.NODE)
+                        .ifPresent(node -> ofNodes.computeIfAbsent(node, _ -> new LinkedHashSet<>())
+                                .add(own.host())));
         return new NodeHosts(values.get(Settings.CLUSTER), ofNodes, values.find(Settings.TLS_FOLDER));
     }
 
@@ -288,6 +296,10 @@ final class NodeConfigBuilder {
         if (!hasTls() && values.get(Settings.TLS_CLIENTS) == TlsSettings.ForClients.REQUIRED) {
             report(Settings.TLS_CERTIFICATE.name(), "is missing, though 'tls.clients' is 'required'");
         }
+        if (!values.keysUnder("tls.client-ports").isEmpty()
+                && !(hasTls() && values.has(Settings.TLS_PORTS_CERTIFICATE) && values.has(Settings.TLS_PORTS_KEY))) {
+            report("tls.client-ports", "needs 'certificate' and 'key', and the node's own certificate under 'tls'");
+        }
         HostPort admin = values.get(Settings.LISTEN_ADMIN);
         if (!isLoopback(admin)
                 && !tokens.namesPeerSecret()
@@ -419,7 +431,9 @@ final class NodeConfigBuilder {
         int eventLoops = values.get(Settings.EVENT_LOOPS);
         return new NodeConfig(
                 node,
-                values.get(Settings.DATA),
+                values.get(Settings.DATA_BESIDE_CONFIG)
+                        ? folder.resolve(values.get(Settings.DATA))
+                        : values.get(Settings.DATA),
                 new Listen(
                         values.get(Settings.LISTEN_RESP),
                         values.get(Settings.LISTEN_REST),
@@ -433,7 +447,10 @@ final class NodeConfigBuilder {
                         listedAddress().isPresent(),
                         values.get(Settings.JOIN_AFTER_LOST_DISK),
                         values.get(Settings.JOIN_ACCEPT),
-                        values.get(Settings.INITIAL_CLUSTER_STATE)),
+                        initialState(),
+                        values.find(Settings.BOOTSTRAP_MARKER).map(folder::resolve),
+                        values.find(Settings.BOOTSTRAP_DEADLINE)
+                                .filter(_ -> !values.has(Settings.INITIAL_CLUSTER_STATE))),
                 new ConfiguredDatabases(
                         values.keysUnder("databases").stream()
                                 .map(name -> database(name, seeding))
@@ -448,7 +465,7 @@ final class NodeConfigBuilder {
                 tls(),
                 AccessSettings.of(values),
                 CatalogSettings.of(values, folder, this::report),
-                ManagementSettings.of(values, tokens::ofAccount),
+                ManagementSettings.of(values, tokens::ofAccount, SignInSettings.of(values, folder, this::report)),
                 BillingSettings.of(values),
                 QueueSettings.of(values),
                 KafkaSettings.of(values, kafkaAddresses(node)),
@@ -456,6 +473,20 @@ final class NodeConfigBuilder {
                 BackupSettingsReader.of(values, folder, this::report),
                 AdminSettings.of(values, tokens::ofOperator),
                 LoggingSettings.of(values));
+    }
+
+    private InitialClusterState initialState() {
+        Optional<Path> marker = values.find(Settings.BOOTSTRAP_MARKER).map(folder::resolve);
+        try {
+            if (!values.has(Settings.INITIAL_CLUSTER_STATE)
+                    && marker.isPresent()
+                    && new BootstrapMarker(marker.get(), values.get(Settings.CLUSTER)).exists()) {
+                return InitialClusterState.EXISTING;
+            }
+        } catch (IOException failed) {
+            report(Settings.BOOTSTRAP_MARKER.name(), "cannot be read: " + FileErrors.text(failed));
+        }
+        return values.get(Settings.INITIAL_CLUSTER_STATE);
     }
 
     private Map<NodeId, HostPort> advertised(Setting<HostPort> setting) {
@@ -491,7 +522,11 @@ final class NodeConfigBuilder {
                         tlsFile(Settings.TLS_KEY, node + "-key.pem"),
                         tlsFile(Settings.TLS_CA_FILE, "authority.pem"),
                         values.get(Settings.TLS_CLIENTS),
-                        values.get(Settings.TLS_NODES)))
+                        values.get(Settings.TLS_NODES),
+                        values.find(Settings.TLS_PORTS_CERTIFICATE)
+                                .map(certificate -> new TlsSettings.Pair(
+                                        folder.resolve(certificate),
+                                        folder.resolve(values.get(Settings.TLS_PORTS_KEY))))))
                 : Optional.empty();
     }
 

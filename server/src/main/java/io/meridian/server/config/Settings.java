@@ -8,6 +8,8 @@ import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Seeding;
 import io.meridian.resp.ClientTransport;
+import io.meridian.server.config.LoggingSettings.LogFormat;
+import io.meridian.server.config.LoggingSettings.LogLevel;
 import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingTable;
@@ -15,6 +17,8 @@ import io.meridian.server.config.schema.SettingType;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 
 /**
@@ -34,6 +38,11 @@ final class Settings {
             SettingType.PATH,
             "The data directory. It permanently belongs to one node of one cluster. A relative path "
                     + "is resolved against the working directory.");
+    static final Setting<Boolean> DATA_BESIDE_CONFIG = TABLE.withDefault(
+            "data-beside-config",
+            SettingType.BOOLEAN,
+            "false",
+            "Whether a relative `data` is resolved against the configuration file's folder, and not the working directory.");
     static final Setting<AccessToken> PEER_SECRET = TABLE.optional(
             "peer-secret",
             SettingType.TOKEN,
@@ -104,6 +113,13 @@ final class Settings {
                     "The PEM file with the CA certificates that sign node certificates. A peer is "
                             + "accepted if its certificate is signed by one of them and names its address "
                             + "under `regions`."));
+    static final Setting<Path> TLS_PORTS_CERTIFICATE = TABLE.optional(
+            "tls.client-ports.certificate",
+            SettingType.PATH,
+            "Another certificate for the RESP, REST, Kafka and console ports, such as a [publicly trusted one]"
+                    + "(../operations/security.md#a-publicly-trusted-certificate). It is reloaded like the node's own.");
+    static final Setting<Path> TLS_PORTS_KEY =
+            TABLE.optional("tls.client-ports.key", SettingType.PATH, "The PEM file with its unencrypted private key.");
     static final Setting<TlsSettings.ForClients> TLS_CLIENTS = TABLE.withDefault(
             "tls.clients",
             SettingType.oneOf(TlsSettings.ForClients.class),
@@ -172,6 +188,16 @@ final class Settings {
             "What a node with an empty data directory does when no member responds: `new` bootstraps "
                     + "a cluster, `existing` waits. Set `existing` once all regions have started; see "
                     + "[Members](../operations/members.md#two-incarnations).");
+    static final Setting<Path> BOOTSTRAP_MARKER = TABLE.optional(
+            "bootstrap.marker-file",
+            SettingType.PATH,
+            "A file outside the data directory, which the node writes once its cluster has started. From then on "
+                    + "`initial-cluster-state` defaults to `existing`. A relative path is resolved against the "
+                    + "configuration file's folder.");
+    static final Setting<Instant> BOOTSTRAP_DEADLINE = TABLE.optional(
+            "bootstrap.deadline",
+            new SettingType<>("a time in UTC, like 2027-01-31T12:00:00Z", Settings::parseInstant, false),
+            "After this time `initial-cluster-state` defaults to `existing`, even on a machine that has lost that file.");
     static final Setting<String> JOIN_REGION = TABLE.optional(
             "join.region",
             SettingType.NAME,
@@ -199,6 +225,7 @@ final class Settings {
                 DatabaseSettings.TABLE,
                 CatalogSettings.TABLE,
                 ManagementSettings.TABLE,
+                SignInSettings.TABLE,
                 PlanSettings.TABLE,
                 BillingSettings.TABLE,
                 QueueSettings.TABLE,
@@ -480,4 +507,12 @@ final class Settings {
     static final List<Setting<?>> ALL = TABLE.all();
 
     private Settings() {}
+
+    private static Instant parseInstant(String text) {
+        try {
+            return Instant.parse(text);
+        } catch (DateTimeParseException malformed) {
+            throw new IllegalArgumentException(text, malformed);
+        }
+    }
 }

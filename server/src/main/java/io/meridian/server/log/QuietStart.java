@@ -4,9 +4,9 @@ package io.meridian.server.log;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.meridian.server.config.LogFormat;
-import io.meridian.server.config.LogLevel;
 import io.meridian.server.config.LoggingSettings;
+import io.meridian.server.config.LoggingSettings.LogFormat;
+import io.meridian.server.config.LoggingSettings.LogLevel;
 
 /** Logs only warnings until a configuration has been read. Logback loads this class as a service. */
 public final class QuietStart extends ContextAwareBase implements Configurator {

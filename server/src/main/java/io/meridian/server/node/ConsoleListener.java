@@ -17,6 +17,7 @@ import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.backup.BackupEndpoints;
 import io.meridian.management.cluster.ClusterEndpoints;
+import io.meridian.management.cluster.SetupEndpoints;
 import io.meridian.management.diagnostics.DiagnosticsEndpoints;
 import io.meridian.management.kafka.GroupEndpoints;
 import io.meridian.management.kafka.RecordEndpoints;
@@ -130,6 +131,12 @@ final class ConsoleListener implements AutoCloseable {
                         serving.placement().rebalancer())
                 .all());
         endpoints.addAll(new SurvivalEndpoints(api.lookup(), poller).all());
+        endpoints.addAll(new SetupEndpoints(
+                        serving.catalog().records(),
+                        () -> certificates
+                                .filter(_ -> config.management().offersCa())
+                                .flatMap(Certificates::privateCa))
+                .all());
         this.rest = serving.newRestMount();
         endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
         endpoints.addAll(new QueueEndpoints(api.dataAccess(), this::serveRest).all());
@@ -213,7 +220,10 @@ final class ConsoleListener implements AutoCloseable {
 
     private void accept(Channel channel) {
         // Plaintext gets as far as an error response even if TLS is required.
-        var _ = certificates.map(Certificates::forAdmin).orElse(ClientTls.NONE).offer(channel);
+        var _ = certificates
+                .map(Certificates::forConsole)
+                .orElse(ClientTls.NONE)
+                .offer(channel);
         InetSocketAddress peer = Peer.of(channel).remote();
         if (peer.isUnresolved() || config.access().console().trusted().contains(peer.getAddress())) {
             return;

@@ -13,6 +13,7 @@ import io.meridian.metadata.limit.Limit;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.store.Replica;
 import io.meridian.store.memory.MemoryRules;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,23 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
                 Optional.ofNullable(Limit.COLD_VALUES.of(record.getLimits())).map(value -> value != 0));
         return new MemoryRules(serving.maxMemory(), EvictionPolicy.NOEVICTION, Map.of(record.getId(), own))
                 .bytesMaxOf(record.getId());
+    }
+
+    @Override
+    public Optional<Long> memoryBytes(DatabaseRecord record) {
+        return serving.router()
+                .catalog()
+                .find(record.getId())
+                .map(database -> serving.router()
+                        .layouts()
+                        .newestRouted(database, serving.topology())
+                        .groups())
+                .filter(groups -> groups.stream()
+                        .allMatch(group -> serving.store()
+                                .replica(group)
+                                .filter(Replica::isLive)
+                                .isPresent()))
+                .map(_ -> serving.store().memoryBytes(record.getId()));
     }
 
     @Override

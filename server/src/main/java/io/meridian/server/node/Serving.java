@@ -5,6 +5,7 @@ import io.meridian.control.controller.Discovery;
 import io.meridian.control.controller.MetadataClient;
 import io.meridian.control.controller.MetadataLoader;
 import io.meridian.control.controller.MetadataService;
+import io.meridian.control.identity.BootstrapMarker;
 import io.meridian.control.move.Mover;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
@@ -172,6 +173,15 @@ public final class Serving implements AutoCloseable {
             // A separate thread, because the disk may hang and the other timer has deadlines to keep.
             certificates.ifPresent(own -> Components.every(
                     components.timer("certificates"), CERTIFICATES_MILLIS, "reloading certificates", own::reload));
+            config.join()
+                    .markerFile()
+                    .map(file -> new BootstrapMarker(file, config.cluster()))
+                    .ifPresent(marker -> Components.every(
+                            components.timer("bootstrap-marker"), IDLE_MILLIS, "marking the bootstrap", () -> {
+                                if (metadata.isFixed()) {
+                                    marker.write();
+                                }
+                            }));
             this.health = new ServingHealth(config, startedNanos, store, router, replicas, metadata, catalog, timer);
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health.ofRestPort());
             router.edges().configure(config.access().edges(), frontends::isFitOrigin);

@@ -43,6 +43,7 @@ public final class Certificates {
     private static final long WARNED_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private final TlsSettings settings;
+    private final Optional<Certificates> ofClientPorts;
     private final PeerConnections peers = new PeerConnections();
     private volatile Contexts newest;
     // Used only by reload.
@@ -53,14 +54,21 @@ public final class Certificates {
     private record Contexts(
             PemFiles files, SslContext forResp, SslContext forHttp, SslContext fromNodes, SslContext toNodes) {}
 
-    private Certificates(TlsSettings settings, Contexts first) {
+    private Certificates(TlsSettings settings, Contexts first, Optional<Certificates> ofClientPorts) {
+        this.ofClientPorts = ofClientPorts;
         this.settings = settings;
         this.newest = first;
     }
 
     /** Loads the files; the exception says in one line what is wrong with them. */
     public static Certificates open(TlsSettings settings) throws IOException {
-        return new Certificates(settings, contextsOf(read(settings)));
+        Optional<Certificates> ofClientPorts = Optional.empty();
+        if (settings.ofClientPorts().isPresent()) {
+            TlsSettings.Pair pair = settings.ofClientPorts().get();
+            ofClientPorts = Optional.of(open(new TlsSettings(
+                    pair.certificate(), pair.key(), settings.authorities(), settings.clients(), false)));
+        }
+        return new Certificates(settings, contextsOf(read(settings)), ofClientPorts);
     }
 
     /** Reads a PEM file of CA certificates; the exception says in one line what is wrong with it. */
@@ -113,6 +121,7 @@ public final class Certificates {
      * are inconsistent, as when only one was replaced, the current certificates stay in use.
      */
     public synchronized void reload(long nowMillis) {
+        ofClientPorts.ifPresent(other -> other.reload(nowMillis));
         try {
             PemFiles files = read(settings);
             if (!files.hasSameContent(newest.files())) {
@@ -129,7 +138,7 @@ public final class Certificates {
             }
         }
         disconnectUntrusted();
-        long left = expiryMillis() - nowMillis;
+        long left = newest.files().expiryMillis() - nowMillis;
         if (left < SOON_MILLIS && nowMillis - warnedMillis > WARNED_MILLIS) {
             warnedMillis = nowMillis;
             LOG.warn(
@@ -182,9 +191,18 @@ public final class Certificates {
         }
     }
 
-    /** When the node's certificate or its CA expires, whichever is sooner, in Unix milliseconds. */
+    /** When the first of the node's certificates or its CA expires, in Unix milliseconds. */
     public long expiryMillis() {
-        return newest.files().expiryMillis();
+        return Math.min(newest.files().expiryMillis(), shownToClients().files().expiryMillis());
+    }
+
+    private Contexts shownToClients() {
+        return ofClientPorts.orElse(this).newest;
+    }
+
+    /** The configured CAs as PEM, if they sign what clients are shown, and the JDK's do not. */
+    public Optional<String> privateCa() {
+        return shownToClients().files().privateCa();
     }
 
     /** Whether this is the key in use. */
@@ -193,17 +211,22 @@ public final class Certificates {
     }
 
     public ClientTls forResp() {
-        return forClients(new ReloadedContext(() -> newest.forResp()));
+        return forClients(new ReloadedContext(() -> shownToClients().forResp()));
     }
 
     /** For HTTP, with ALPN to negotiate the version. */
     public ClientTls forHttp() {
-        return forClients(new ReloadedContext(() -> newest.forHttp()));
+        return forClients(new ReloadedContext(() -> shownToClients().forHttp()));
     }
 
     /** For the admin port, which supports only HTTP/1.1 and always allows plaintext too. */
     public ClientTls forAdmin() {
         return ClientTls.offered(new ReloadedContext(() -> newest.forResp()));
+    }
+
+    /** Like {@link #forAdmin}, with the certificate of the client ports. */
+    public ClientTls forConsole() {
+        return ofClientPorts.orElse(this).forAdmin();
     }
 
     private ClientTls forClients(SslContext context) {

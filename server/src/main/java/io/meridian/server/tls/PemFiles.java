@@ -5,6 +5,8 @@ import io.meridian.store.files.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -28,6 +30,7 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.jspecify.annotations.Nullable;
 
 /** A certificate, its key and the trusted CAs, as read from their files at one time. */
@@ -172,20 +175,50 @@ final class PemFiles {
             return Optional.of("it presented no certificate");
         }
         try {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (X509Certificate authority : authorities) {
-                trusted.setCertificateEntry(Integer.toString(trusted.size()), authority);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
-            ((X509TrustManager) trust.getTrustManagers()[0])
-                    .checkClientTrusted(presented.toArray(X509Certificate[]::new), "UNKNOWN");
+            trusting(authorities).checkClientTrusted(presented.toArray(X509Certificate[]::new), "UNKNOWN");
         } catch (GeneralSecurityException | IOException refused) {
             return Optional.of(String.valueOf(refused.getMessage()));
         }
         // The trust manager skips the date check for a certificate that is itself in the trust store.
         return problemWithDates(presented.getFirst());
+    }
+
+    /** Trusts these CAs, or the JDK's if there are none. */
+    private static X509TrustManager trusting(List<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null, null);
+        for (X509Certificate authority : authorities) {
+            trusted.setCertificateEntry(Integer.toString(trusted.size()), authority);
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(authorities.isEmpty() ? null : trusted);
+        return (X509TrustManager) trust.getTrustManagers()[0];
+    }
+
+    /** The CAs as PEM, if they sign the certificate and no public CA does. Their file may also hold a key. */
+    Optional<String> privateCa() {
+        if (!isTrustedBy(authorities) || isTrustedBy(List.of())) {
+            return Optional.empty();
+        }
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+            for (X509Certificate authority : authorities) {
+                writer.writeObject(authority);
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return Optional.of(text.toString());
+    }
+
+    private boolean isTrustedBy(List<X509Certificate> roots) {
+        try {
+            trusting(roots).checkServerTrusted(chain(), "UNKNOWN");
+            return true;
+        } catch (GeneralSecurityException | IOException _) {
+            return false;
+        }
     }
 
     /** Why a certificate is not valid now; empty if it is. */

@@ -17,6 +17,8 @@ import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.User;
+import io.meridian.server.config.LoggingSettings.LogFormat;
+import io.meridian.server.config.LoggingSettings.LogLevel;
 import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.server.config.schema.Problem;
 import java.nio.file.Files;

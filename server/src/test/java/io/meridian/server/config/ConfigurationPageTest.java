@@ -49,7 +49,7 @@ final class ConfigurationPageTest {
         ConfigLoader.Loaded loaded = ConfigLoader.parse("example", ConfigurationPage.EXAMPLE, Path.of(""), Map.of());
 
         assertThat(loaded.config().topology().nodes()).hasSize(9);
-        assertThat(loaded.warnings()).isEmpty();
+        assertThat(loaded.warnings()).singleElement().asString().contains("is an example that anyone can guess");
     }
 
     @Test

@@ -48,7 +48,7 @@ final class ManagementSettingsTest {
                 .management();
 
         assertThat(settings.listen()).isEmpty();
-        assertThat(settings.api().accounts().stream().map(Account::key))
+        assertThat(settings.api().accounts().stream().flatMap(account -> account.key().stream()))
                 .isEqualTo(Stream.of("one", "two", "three", "four")
                         .map(AccessToken::of)
                         .toList());

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Database;
+import io.meridian.server.config.LoggingSettings.LogFormat;
+import io.meridian.server.config.LoggingSettings.LogLevel;
 import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.testkit.Configs;
 import java.nio.file.Path;

@@ -10,13 +10,16 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.management.account.AccountAdminEndpoints;
 import io.meridian.management.account.AccountEndpoints;
 import io.meridian.management.account.ApiKeyEndpoints;
+import io.meridian.management.account.InvitationEndpoints;
 import io.meridian.management.account.TeamEndpoints;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.api.OpenApi;
 import io.meridian.management.backup.BackupEndpoints;
 import io.meridian.management.cluster.ClusterEndpoints;
+import io.meridian.management.cluster.SetupEndpoints;
 import io.meridian.management.diagnostics.DiagnosticsEndpoints;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Shape;
@@ -32,6 +35,7 @@ import io.meridian.management.redis.QueueUserEndpoints;
 import io.meridian.management.redis.RestEndpoints;
 import io.meridian.management.redis.SettingEndpoints;
 import io.meridian.management.redis.SurvivalEndpoints;
+import io.meridian.management.signin.SignInEndpoints;
 import io.meridian.management.usage.BillingEndpoints;
 import io.meridian.management.usage.QueueStatisticsEndpoints;
 import io.meridian.management.usage.StatisticsEndpoints;
@@ -46,6 +50,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -81,6 +86,10 @@ final class ManagementApiPageTest {
             new Section("Account and audit log", AccountEndpoints.class),
             new Section("Teams", TeamEndpoints.class),
             new Section("API keys", ApiKeyEndpoints.class),
+            new Section("Signing in, and sessions", SignInEndpoints.class),
+            new Section("Invitations", InvitationEndpoints.class),
+            new Section("Accounts", AccountAdminEndpoints.class),
+            new Section("The CA, and joining nodes", SetupEndpoints.class),
             new Section("Cluster status", ClusterEndpoints.class));
 
     private final Map<Class<?>, String> objectNames = new LinkedHashMap<>();
@@ -147,7 +156,9 @@ final class ManagementApiPageTest {
                 .findFirst()
                 .orElseThrow();
         Object[] arguments = Stream.of(constructor.getParameterTypes())
-                .map(parameter -> parameter == NodeClock.class ? NodeClock.ofSystem() : null)
+                .map(parameter -> parameter == NodeClock.class
+                        ? NodeClock.ofSystem()
+                        : parameter == Optional.class ? Optional.empty() : null)
                 .toArray();
         List<?> endpoints = (List<?>) list.invoke(constructor.newInstance(arguments));
         return endpoints.stream().map(Endpoint.class::cast).toList();

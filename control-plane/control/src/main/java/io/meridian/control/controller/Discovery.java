@@ -67,7 +67,8 @@ public final class Discovery {
         // Version 0 does not record that its groups have started, so empty voters would bootstrap them.
         Optional<Topology> known = file.read()
                 .map(KnownTopology::topology)
-                .filter(stored -> stored.version() > 0 || config.join().mayBootstrap() || bootstrap.hasData())
+                .filter(stored ->
+                        stored.version() > 0 || config.join().mayBootstrapAt(clock.instant()) || bootstrap.hasData())
                 .map(stored -> stored.withAddressesOf(config.topology()));
         known = known.map(stored -> hasSelf(stored) ? checkRemoteRegions(stored, calls) : stored);
         if (known.filter(this::hasSelf).isEmpty()) {
@@ -142,7 +143,8 @@ public final class Discovery {
         }
         if (newest.isEmpty()) {
             // A member has no topology file until it has seen all groups serving.
-            boolean usesSeeds = config.join().mayBootstrap() || (config.join().isListed() && bootstrap.hasData());
+            boolean usesSeeds = config.join().mayBootstrapAt(clock.instant())
+                    || (config.join().isListed() && bootstrap.hasData());
             return usesSeeds ? Optional.of(new Found(seed(), false)) : Optional.empty();
         }
         if (!hasSelf(newest.get())) {
@@ -185,6 +187,14 @@ public final class Discovery {
         Optional<String> quarantined = bootstrap.quarantined();
         if (quarantined.isPresent()) {
             return quarantined.get();
+        }
+        boolean isGuarded = config.join().markerFile().isPresent()
+                || config.join().bootstrapDeadline().isPresent();
+        if (newestWithoutSelf.isEmpty() && config.join().isListed() && isGuarded) {
+            return "has no data, and its 'bootstrap' settings say that the cluster exists: it is waiting for another "
+                    + "node under 'regions' to respond. Check that " + config.data()
+                    + " is the right directory, and is "
+                    + "mounted. Only for a cluster's first start, set MERIDIAN_INITIAL_CLUSTER_STATE=new once";
         }
         if (newestWithoutSelf.isEmpty() && config.join().isListed()) {
             return "has no data, and 'initial-cluster-state: existing' forbids a bootstrap: it is waiting "

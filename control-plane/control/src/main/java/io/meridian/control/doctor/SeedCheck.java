@@ -7,6 +7,7 @@ import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
+import java.nio.file.Files;
 import java.util.List;
 
 /** Checks that a node could find its cluster after losing its disk, when it knows only the configured seeds. */
@@ -63,7 +64,12 @@ public final class SeedCheck {
      *     theirs
      */
     public static List<Finding> bootstrap(ControlConfig config, Topology now, boolean isBootstrapped) {
-        if (!isBootstrapped || !config.join().mayBootstrap() || now.nodes().size() == 1) {
+        boolean isGuarded = config.join().markerFile().filter(Files::exists).isPresent()
+                || config.join().bootstrapDeadline().isPresent();
+        if (!isBootstrapped
+                || isGuarded
+                || !config.join().mayBootstrap()
+                || now.nodes().size() == 1) {
             return List.of();
         }
         boolean isAlone = config.topology().nodes().size() == 1;

@@ -8,6 +8,7 @@ import io.meridian.management.identity.Accounts;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.identity.Principal;
 import io.meridian.management.json.Doc;
+import io.meridian.proto.AccountRecord;
 import io.meridian.proto.AuditEntryRecord;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
@@ -43,7 +44,10 @@ public final class AccountEndpoints {
             String role,
 
             @Doc("For a database's token: the only database that it opens. 'name' is then its user.") @Nullable
-            String databaseId) {}
+            String databaseId,
+
+            @Doc("For a session: the role, admin or read, that it has with the suffix '.operator'.") @Nullable
+            String operatorRole) {}
 
     record AuditEntry(
             String logId,
@@ -86,13 +90,20 @@ public final class AccountEndpoints {
         Principal caller = call.principal();
         return new Caller(
                 caller.name(),
-                caller.kind() == Principal.Kind.ACCOUNT ? accounts.displayName(caller.name()) : caller.name(),
+                caller.kind() == Principal.Kind.ACCOUNT || caller.isSession()
+                        ? accounts.displayName(caller.name())
+                        : caller.name(),
                 caller.isOperator(),
                 caller.isReadOnly(),
                 caller.token().isPresent() ? "" : caller.owner(),
                 caller.team().orElse(null),
                 caller.team().isPresent() ? caller.role().word() : null,
-                caller.token().map(Principal.Token::databaseId).orElse(null));
+                caller.token().map(Principal.Token::databaseId).orElse(null),
+                accounts.stored()
+                        .find(caller.name())
+                        .map(AccountRecord::getOperatorRole)
+                        .filter(role -> caller.isSession() && !role.isEmpty())
+                        .orElse(null));
     }
 
     private List<AuditEntry> auditEntries(ApiCall call) {

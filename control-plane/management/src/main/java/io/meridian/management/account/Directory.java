@@ -5,13 +5,17 @@ import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
+import io.meridian.management.audit.AuditAction;
 import io.meridian.management.identity.Account;
 import io.meridian.management.identity.Accounts;
 import io.meridian.management.identity.ApiKeys;
+import io.meridian.management.identity.Invitations;
 import io.meridian.management.identity.OwnerLimits;
 import io.meridian.management.identity.OwnerVersions;
 import io.meridian.management.identity.Owners;
 import io.meridian.management.identity.Principal;
+import io.meridian.management.identity.Sessions;
+import io.meridian.management.identity.StoredAccounts;
 import io.meridian.management.identity.TeamRole;
 import io.meridian.management.identity.Teams;
 import io.meridian.proto.TeamRecord;
@@ -20,9 +24,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The accounts, teams and keys of a cluster, with the lookups that enforce what a caller may see. */
 public record Directory(
-        RecordStore store, Accounts accounts, Teams teams, ApiKeys keys, OwnerVersions versions, OwnerLimits limits) {
+        RecordStore store,
+        Accounts accounts,
+        Teams teams,
+        ApiKeys keys,
+        Sessions sessions,
+        Invitations invitations,
+        OwnerVersions versions,
+        OwnerLimits limits) {
     public Directory(RecordStore store, Accounts accounts, OwnerLimits limits) {
-        this(store, accounts, new Teams(store), new ApiKeys(store), new OwnerVersions(store), limits);
+        this(
+                store,
+                accounts,
+                new Teams(store),
+                new ApiKeys(store),
+                new Sessions(store),
+                new Invitations(store),
+                new OwnerVersions(store),
+                limits);
     }
 
     /** A team, with the caller's role in it. */
@@ -51,8 +70,9 @@ public record Directory(
     /** Finds an account by its name or e-mail address. */
     public Account account(String name) {
         return accounts.find(name)
-                .orElseThrow(() -> ApiErrors.notFound(
-                        "there is no such account: an operator adds accounts under 'management.accounts'"));
+                .orElseThrow(
+                        () -> ApiErrors.notFound(
+                                "there is no such account: an operator adds accounts in the console, or under 'management.accounts'"));
     }
 
     /** The account for which a caller acts: an operator must name one, and an account can name only itself. */
@@ -68,6 +88,25 @@ public record Directory(
             throw ApiErrors.forbidden("only an operator may act for another account");
         }
         return caller.name();
+    }
+
+    /** Removes a member. Its keys for the team are deleted too, so that adding it again does not revive them. */
+    public void removeMember(ApiCall call, RecordBatch batch, TeamRecord team, String account) {
+        String owner = Owners.ofTeam(team.getId());
+        versions.freeze(batch, owner);
+        keys.ownedBy(owner).filter(key -> key.getAccount().equals(account)).forEach(key -> ApiKeys.revoke(batch, key));
+        Teams.write(batch, Teams.without(team, account));
+        batch.markAsRevocation();
+        batch.markAsRelease();
+        call.audit(batch, owner, AuditAction.REMOVE_MEMBER, team.getId(), account);
+    }
+
+    /** Throws if the cluster has no room for another account. */
+    public void requireRoomForAccount() {
+        if (accounts.stored().isFull()) {
+            throw ApiErrors.conflict("the limit of " + StoredAccounts.ACCOUNTS_MAX
+                    + " accounts is reached: an operator must delete one");
+        }
     }
 
     /** Throws unless there is room for one more. */

@@ -11,6 +11,7 @@ import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Account;
 import io.meridian.management.identity.ApiKeys;
 import io.meridian.management.identity.FailedLogins;
+import io.meridian.management.identity.Invitations;
 import io.meridian.management.identity.OwnerVersions;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.identity.TeamRole;
@@ -65,7 +66,18 @@ public final class TeamEndpoints {
 
     record RemoveMember(String teamId, String memberEmail) {}
 
-    record TeamMember(String teamId, String teamName, String memberEmail, String memberRole, boolean copyCc) {}
+    record TeamMember(
+            String teamId,
+            String teamName,
+            String memberEmail,
+            String memberRole,
+            boolean copyCc,
+
+            @Doc("The account's name, which also works as 'member_email'.")
+            String account,
+
+            @Doc("Whether the role comes from a group at the identity provider.")
+            boolean fromGroup) {}
 
     public TeamEndpoints(Directory directory, DatabaseRecords databases, AuditTrail trail, NodeClock clock) {
         this.clock = clock;
@@ -164,6 +176,7 @@ public final class TeamEndpoints {
             }
             TeamRecord team = found.team();
             directory.keys().ownedBy(owner).forEach(key -> ApiKeys.revoke(batch, key));
+            directory.invitations().toTeam(team.getId()).forEach(one -> Invitations.delete(batch, one));
             trail.clear(batch, owner);
             OwnerVersions.delete(batch, owner);
             Teams.delete(batch, team.getId());
@@ -188,7 +201,9 @@ public final class TeamEndpoints {
             Directory.Membership found = directory.membership(call, batch, body.teamId());
             requireManager(found);
             TeamMemberRecord member = member(accountToAdd(call, found.team(), body.memberEmail()), role);
-            List<TeamMemberRecord> others = without(found.team(), member.getAccount());
+            requireNotOwner(found.team(), member.getAccount());
+            List<TeamMemberRecord> others =
+                    Teams.without(found.team(), member.getAccount()).getMembersList();
             if (others.size() == found.team().getMembersCount()) {
                 Directory.requireRoom(others.size(), directory.limits().members(), "members", "members");
                 batch.markAsGrant();
@@ -242,50 +257,42 @@ public final class TeamEndpoints {
     }
 
     private void removeMember(ApiCall call, RemoveMember body) {
-        // The account may have been removed from the configuration since it was added.
-        String account =
-                directory.accounts().find(body.memberEmail()).map(Account::name).orElse(body.memberEmail());
         directory.store().change(batch -> {
             Directory.Membership found = directory.membership(call, batch, body.teamId());
-            if (!account.equals(call.principal().name())) {
+            List<String> named = membersNamed(found.team(), body.memberEmail());
+            if (!named.equals(List.of(call.principal().name()))) {
                 requireManager(found);
             }
-            List<TeamMemberRecord> others = without(found.team(), account);
-            if (others.size() == found.team().getMembersCount()) {
+            if (named.isEmpty()) {
                 throw call.missing("member");
             }
-            // Its keys are deleted too, so that adding the account again does not revive them.
-            directory.versions().freeze(batch, found.owner());
-            directory
-                    .keys()
-                    .ownedBy(found.owner())
-                    .filter(key -> key.getAccount().equals(account))
-                    .forEach(key -> ApiKeys.revoke(batch, key));
-            Teams.write(
-                    batch,
-                    found.team().toBuilder()
-                            .clearMembers()
-                            .addAllMembers(others)
-                            .build());
-            batch.markAsRevocation();
-            batch.markAsRelease();
-            call.audit(batch, found.owner(), AuditAction.REMOVE_MEMBER, body.teamId(), account);
+            if (named.size() > 1) {
+                throw ApiErrors.conflict("several members have this address: give one of " + String.join(", ", named));
+            }
+            requireNotOwner(found.team(), named.getFirst());
+            directory.removeMember(call, batch, found.team(), named.getFirst());
         });
     }
 
-    private static void requireManager(Directory.Membership membership) {
+    /** It also finds accounts that have been disabled, or removed from the configuration. */
+    private List<String> membersNamed(TeamRecord team, String named) {
+        return team.getMembersList().stream()
+                .map(TeamMemberRecord::getAccount)
+                .filter(account -> account.equals(named)
+                        || directory.accounts().displayName(account).equalsIgnoreCase(named))
+                .toList();
+    }
+
+    static void requireManager(Directory.Membership membership) {
         if (!membership.role().managesMembers()) {
             throw ApiErrors.forbidden("only a team's owner and admins may change its members");
         }
     }
 
-    private static List<TeamMemberRecord> without(TeamRecord team, String account) {
+    private static void requireNotOwner(TeamRecord team, String account) {
         if (Teams.ownerOf(team).equals(account)) {
             throw ApiErrors.conflict("a team's owner cannot be removed or given another role");
         }
-        return team.getMembersList().stream()
-                .filter(member -> !member.getAccount().equals(account))
-                .toList();
     }
 
     private static TeamMemberRecord member(String account, TeamRole role) {
@@ -305,6 +312,8 @@ public final class TeamEndpoints {
                 team.getName(),
                 directory.accounts().displayName(member.getAccount()),
                 member.getRole(),
-                team.getCopyCc());
+                team.getCopyCc(),
+                member.getAccount(),
+                member.getFromGroup());
     }
 }

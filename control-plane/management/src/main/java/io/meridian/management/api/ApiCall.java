@@ -64,6 +64,11 @@ public final class ApiCall {
         return principal;
     }
 
+    /** The same request from a caller that its handler has authenticated. */
+    public ApiCall as(Principal caller) {
+        return new ApiCall(request, caller, recheck, isCurrent, store, trail);
+    }
+
     /** The caller as it is now; empty if its key was revoked. It does not block, and works on any thread. */
     public Optional<Principal> currentPrincipal() {
         return recheck.get();

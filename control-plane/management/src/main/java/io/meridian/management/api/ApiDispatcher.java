@@ -99,6 +99,10 @@ public final class ApiDispatcher {
     }
 
     private Handler accept(Endpoint endpoint, Request head) {
+        if (endpoint.permission() == Permission.ANYONE) {
+            Principal anyone = Principal.anonymous(head.peer().remote());
+            return request -> start(anyone.quotas(), () -> handleAnonymous(endpoint, anyone, request));
+        }
         Logins.Attempt attempt = logins.begin(head);
         return request -> logins.resolve(attempt, request)
                 .thenCompose(caller -> start(caller.quotas(), () -> handle(endpoint, attempt, caller, request)));
@@ -142,6 +146,15 @@ public final class ApiDispatcher {
         }
     }
 
+    private Response handleAnonymous(Endpoint endpoint, Principal anyone, Request request) {
+        ApiCall call = new ApiCall(request, anyone, () -> Optional.of(anyone), false, store, trail);
+        try {
+            return endpoint.handler().apply(call).withHeaders(HEADERS).withHeaders(call.responseHeaders());
+        } catch (RuntimeException failure) {
+            return render(failure instanceof ControlException refused ? ApiErrors.of(refused) : failure, call);
+        }
+    }
+
     /** Counts a takeover as in flight until it ends. */
     private Response counted(Response response, Principal caller) {
         List<Quota> quotas = caller.quotas();
@@ -166,12 +179,16 @@ public final class ApiDispatcher {
     }
 
     private boolean sync(Endpoint endpoint, Principal presumed) {
-        if (endpoint.permission() == Permission.VIEW_CLUSTER
-                || (endpoint.permission() == Permission.VIEW_CALLER && presumed.isOperator())) {
-            // Operators come from the configuration, and need these answers most while the metadata group is down.
+        // Operators need these answers most while the metadata group is down.
+        boolean isUrgent = endpoint.permission() == Permission.VIEW_CLUSTER
+                || (endpoint.permission() == Permission.VIEW_CALLER && presumed.isOperator());
+        if (isUrgent && !presumed.isSession()) {
+            // Its token comes from the configuration.
             return true;
         }
-        if (endpoint.permission() == Permission.USE_DATA && !store.predatesFailover() && !store.isTooStale()) {
+        if ((isUrgent || endpoint.permission() == Permission.USE_DATA)
+                && !store.predatesFailover()
+                && !store.isTooStale()) {
             return true;
         }
         if (!endpoint.permission().isChange()) {

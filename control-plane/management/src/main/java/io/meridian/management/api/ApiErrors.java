@@ -3,7 +3,9 @@ package io.meridian.management.api;
 
 import io.meridian.control.common.ControlException;
 import io.meridian.http.HttpException;
+import io.meridian.management.identity.Account;
 import io.meridian.metadata.Names;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -62,6 +64,14 @@ public final class ApiErrors {
         } catch (IllegalArgumentException refused) {
             throw invalid(String.valueOf(refused.getMessage()));
         }
+    }
+
+    /** Returns an e-mail address in lower case. Only ASCII is accepted, so that case folding cannot merge two. */
+    public static String requireEmail(String field, String text) {
+        if (!Account.EMAIL.matcher(text).matches()) {
+            throw invalid("'" + field + "' must be an e-mail address in ASCII");
+        }
+        return text.toLowerCase(Locale.ROOT);
     }
 
     /** Returns a name that a user has chosen, unless it is unfit for display. */

@@ -4,6 +4,7 @@ package io.meridian.management.api;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Doc;
 import io.meridian.management.json.Json;
 import io.meridian.management.json.Shape;
@@ -71,6 +72,9 @@ public final class OpenApi {
 
     private void describe(Endpoint endpoint, Endpoint.Binding binding, String suffix, ObjectNode operation) {
         operation.put("operationId", endpoint.name() + suffix).put("summary", endpoint.summary());
+        if (endpoint.permission() == Permission.ANYONE) {
+            operation.putArray("security");
+        }
         ArrayNode parameters = operation.putArray("parameters");
         PATH_PARAMETER
                 .matcher(binding.path())

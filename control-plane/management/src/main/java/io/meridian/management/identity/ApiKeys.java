@@ -7,8 +7,6 @@ import io.meridian.control.records.RecordIndex;
 import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.ApiKeyRecord;
-import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -25,12 +23,10 @@ public final class ApiKeys {
     /** Lets secret scanners, and a node that does not know a key yet, recognize it. */
     private static final String KEY_PREFIX = "mak_";
 
-    private static final int KEY_BYTES = 32;
     private static final Pattern KEY = Pattern.compile(KEY_PREFIX + "[A-Za-z0-9_-]{43}");
 
     private final RecordStore store;
     private final RecordIndex<ApiKeyRecord> byOwner;
-    private final SecureRandom random = new SecureRandom();
 
     public ApiKeys(RecordStore store) {
         this.store = store;
@@ -42,9 +38,7 @@ public final class ApiKeys {
     }
 
     public String newKey() {
-        byte[] bytes = new byte[KEY_BYTES];
-        random.nextBytes(bytes);
-        return KEY_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return KEY_PREFIX + Secrets.random();
     }
 
     Optional<ApiKeyRecord> find(AccessToken key) {

@@ -31,9 +31,12 @@ public final class Owners {
         if (named.equals(OPERATORS)) {
             return named;
         }
+        Accounts all = new Accounts(accounts, store);
+        if (all.findQuickly(named).isEmpty()) {
+            store.sync();
+        }
         List<String> names = accounts.stream().map(Account::name).toList();
-        return new Accounts(accounts)
-                .find(named)
+        return all.find(named)
                 .map(Account::name)
                 .orElseThrow(
                         () -> Kind.NOT_FOUND.error("this node has no such account under 'management.accounts'; it has "

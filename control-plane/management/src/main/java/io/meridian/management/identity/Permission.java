@@ -8,6 +8,8 @@ package io.meridian.management.identity;
  * token sees that database. The peer secret does not work here.
  */
 public enum Permission {
+    /** Anyone, without credentials. */
+    ANYONE,
     /** Every account and operator. */
     VIEW_CALLER,
     /** Operators with any role, and nobody else. */
@@ -32,9 +34,11 @@ public enum Permission {
     /** Every account and operator, with any team role. */
     VIEW_ACCOUNT,
     /** Keys that are not read-only, as far as their role in the team allows; operators with the role {@code admin}. */
-    MANAGE_ACCOUNT;
+    MANAGE_ACCOUNT,
+    /** Operators with the role {@code admin}. */
+    MANAGE_CLUSTER;
 
     public boolean isChange() {
-        return this == MANAGE_DATABASES || this == MANAGE_ACCOUNT;
+        return this == MANAGE_DATABASES || this == MANAGE_ACCOUNT || this == MANAGE_CLUSTER;
     }
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import io.meridian.http.Peer;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.common.Access;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,11 +19,15 @@ import java.util.Optional;
  */
 public record Principal(
         Kind kind, String name, String owner, TeamRole role, boolean isReadOnly, String source, Optional<Token> token) {
+    static final String SESSION = "SESSION";
+
     /** Where the caller is defined. */
     public enum Kind {
         ACCOUNT,
         OPERATOR,
-        DATABASE_USER
+        DATABASE_USER,
+        /** Its name is that of its address. */
+        ANONYMOUS
     }
 
     /**
@@ -34,6 +40,20 @@ public record Principal(
     /** An account or an operator. */
     Principal(Kind kind, String name, String owner, TeamRole role, boolean isReadOnly, String source) {
         this(kind, name, owner, role, isReadOnly, source, Optional.empty());
+    }
+
+    /** A client that has presented no credential. */
+    public static Principal anonymous(InetSocketAddress address) {
+        return new Principal(Kind.ANONYMOUS, Peer.clientOf(address), "", TeamRole.FINANCE, true, "");
+    }
+
+    /** A person who has signed in, and acts on its own databases. */
+    public static Principal ofSession(String account) {
+        return new Principal(Kind.ACCOUNT, account, account, TeamRole.OWNER, false, SESSION);
+    }
+
+    public boolean isSession() {
+        return source.equals(SESSION);
     }
 
     public boolean isOperator() {
@@ -68,6 +88,9 @@ public record Principal(
         if (permission == Permission.VIEW_CLUSTER && !isOperator()) {
             return Optional.of("only an operator may see the cluster");
         }
+        if (permission == Permission.MANAGE_CLUSTER && !isOperator()) {
+            return Optional.of("only an operator may do this");
+        }
         if (isReadOnly && permission.isChange()) {
             // Upstash's MCP server looks for these first three words, and then hides its tools that write.
             return Optional.of("Readonly API key: "
@@ -86,6 +109,9 @@ public record Principal(
 
     /** The name in audit logs, which tells an account from an operator of the same name. */
     public String actor() {
+        if (kind == Kind.ANONYMOUS) {
+            return "";
+        }
         return token.map(own -> "user " + own.access().database() + "/" + name)
                 .orElseGet(() -> (isOperator() ? "operator " : "account ") + name);
     }
@@ -95,6 +121,9 @@ public record Principal(
      * one database nor one token, which may be public, can use that up.
      */
     public List<Quota> quotas() {
+        if (kind == Kind.ANONYMOUS) {
+            return Quota.ofAnonymous(name);
+        }
         return token.map(own -> List.of(
                         Quota.ofUser(actor()), Quota.ofDatabasesTokens(own.databaseId()), Quota.ofOwnersTokens(owner)))
                 .orElseGet(() -> List.of(Quota.ofAccount(actor())));

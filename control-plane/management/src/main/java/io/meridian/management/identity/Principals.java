@@ -4,6 +4,7 @@ package io.meridian.management.identity;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Operator;
 import io.meridian.metadata.AccessToken;
+import io.meridian.proto.AccountRecord;
 import io.meridian.proto.ApiKeyRecord;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +22,10 @@ public final class Principals {
     private final Map<AccessToken, Operator> operators = new HashMap<>();
     private final ApiKeys keys;
     private final Teams teams;
+    private final Sessions sessions;
 
-    public Principals(Accounts accounts, List<Operator> operators, ApiKeys keys, Teams teams) {
+    public Principals(Accounts accounts, List<Operator> operators, ApiKeys keys, Teams teams, Sessions sessions) {
+        this.sessions = sessions;
         this.accounts = accounts;
         this.keys = keys;
         this.teams = teams;
@@ -30,12 +33,43 @@ public final class Principals {
     }
 
     public Optional<Principal> find(Credential credential) {
-        return findGenerated(credential).or(() -> findAccount(credential)).or(() -> findOperator(credential));
+        return findGenerated(credential)
+                .or(() -> findSession(credential))
+                .or(() -> findAccount(credential))
+                .or(() -> findOperator(credential));
+    }
+
+    private Optional<Principal> findSession(Credential credential) {
+        return sessions.find(credential.secret())
+                .flatMap(session -> accounts.stored().find(session.getAccount()))
+                .filter(account -> !account.getDisabled() && isNamed(Account.of(account), credential))
+                .flatMap(account -> credential.scope().isEmpty()
+                        ? Optional.of(Principal.ofSession(account.getName()))
+                        : inScope(account, credential.scope().get()));
+    }
+
+    private Optional<Principal> inScope(AccountRecord account, String scope) {
+        String name = account.getName();
+        if (!scope.equals(Sessions.OPERATOR_SCOPE)) {
+            return teams.find(scope)
+                    .flatMap(team -> Teams.roleOf(team, name))
+                    .map(role -> new Principal(
+                            Principal.Kind.ACCOUNT, name, Owners.ofTeam(scope), role, false, Principal.SESSION));
+        }
+        return Optional.of(account.getOperatorRole())
+                .filter(role -> !role.isEmpty())
+                .map(role -> new Principal(
+                        Principal.Kind.OPERATOR,
+                        name,
+                        Owners.OPERATORS,
+                        TeamRole.OWNER,
+                        !role.equals("admin"),
+                        Principal.SESSION));
     }
 
     private Optional<Principal> findGenerated(Credential credential) {
         return keys.find(credential.secret())
-                .flatMap(key -> accounts.find(key.getAccount())
+                .flatMap(key -> accounts.findQuickly(key.getAccount())
                         .filter(account -> isNamed(account, credential))
                         .flatMap(_ -> roleOf(key))
                         .map(role -> new Principal(
@@ -85,6 +119,10 @@ public final class Principals {
 
     /** The account that a failed login named, for the audit log; empty unless it exists, as it may be a secret. */
     public String claimedName(Credential credential) {
-        return credential.name().flatMap(accounts::find).map(Account::name).orElse("");
+        return credential
+                .name()
+                .flatMap(accounts::findQuickly)
+                .map(Account::name)
+                .orElse("");
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import java.util.List;
+
 /**
  * A limit on the concurrent requests of one or several callers.
  *
@@ -18,6 +20,20 @@ public record Quota(String name, int requestsMax, String holder) {
     private static final int OWNER_REQUESTS_MAX = 64;
     private static final int DATABASE_REQUESTS_MAX = 32;
     private static final int USER_REQUESTS_MAX = 16;
+
+    /**
+     * Limit (management): Requests without credentials in flight, per node | {ADDRESS_REQUESTS_MAX} per address, and
+     * {ANONYMOUS_REQUESTS_MAX} in all | 429
+     */
+    private static final int ADDRESS_REQUESTS_MAX = 8;
+
+    private static final int ANONYMOUS_REQUESTS_MAX = 32;
+
+    static List<Quota> ofAnonymous(String address) {
+        return List.of(
+                new Quota("address " + address, ADDRESS_REQUESTS_MAX, "an address without credentials"),
+                new Quota("anonymous", ANONYMOUS_REQUESTS_MAX, "all clients without credentials"));
+    }
 
     public static Quota ofAccount(String actor) {
         return new Quota(actor, ACCOUNT_REQUESTS_MAX, "an account");

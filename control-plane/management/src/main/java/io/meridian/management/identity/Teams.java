@@ -84,7 +84,17 @@ public final class Teams {
         return isInScope ? roleOf(team, caller.name()) : Optional.empty();
     }
 
-    /** The account that owns a team. */
+    /** The team without a member. */
+    public static TeamRecord without(TeamRecord team, String account) {
+        return team.toBuilder()
+                .clearMembers()
+                .addAllMembers(team.getMembersList().stream()
+                        .filter(member -> !member.getAccount().equals(account))
+                        .toList())
+                .build();
+    }
+
+    /** The account that owns a team; {@link Owners#OPERATORS} for one that was made for a provider's group. */
     public static String ownerOf(TeamRecord team) {
         return team.getMembers(0).getAccount();
     }

@@ -16,6 +16,9 @@ public interface DatabaseStates {
     /** The limit that applies to its keys and values, as {@code INFO} reports it. */
     long memoryBytesMax(DatabaseRecord record);
 
+    /** What its keys and values take; empty unless this node has a replica of each of its groups. */
+    Optional<Long> memoryBytes(DatabaseRecord record);
+
     /** How many nodes have a replica of its main group. */
     int replicas(DatabaseRecord record);
 

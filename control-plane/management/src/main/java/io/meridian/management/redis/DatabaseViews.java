@@ -212,6 +212,7 @@ public final class DatabaseViews {
                 placement.getDedicated(),
                 Survival.of(placement.getSurvivesRegion()).word(),
                 states.isAsleep(record).orElse(null),
+                states.memoryBytes(record).orElse(null),
                 states.memoryShareBytes(record).orElse(null),
                 record.getRequiresSignature(),
                 DatabaseIds.isCreated(record.getId()) ? DatabaseEdit.wordOf(record.getReadOnlyTopics()) : null,

@@ -117,6 +117,9 @@ public record RedisDatabase(
         @Doc("Whether it has left the memory of this node; absent if the node has no replica.") @Nullable
         Boolean asleep,
 
+        @Doc("What its keys and values take; absent if this node has no replica.") @Nullable
+        Long memoryUsedBytes,
+
         @Doc("The memory that this node, being nearly full, leaves to it; absent unless it holds about that much.")
         @Nullable
         Long memoryShareBytes,

@@ -80,6 +80,7 @@ public final class RestEndpoints {
                 .header(
                         "Meridian-Consistency",
                         "The level of the reads: eventual, session, bounded=MS or linearizable.")
+                .header("Meridian-Db", "The numbered database, as with SELECT; 0 by default.")
                 .header("Upstash-Sync-Token", "From an earlier response; reads see at least what it covers.")
                 .header("Idempotency-Key", "A request with the same key is applied only once.")
                 .header("Meridian-Nonce", "From the refusal of an Idempotency-Key. The request runs at most once.");

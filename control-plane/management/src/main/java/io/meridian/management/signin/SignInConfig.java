@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.signin;
+
+import io.meridian.management.identity.TeamRole;
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The identity provider, and who may sign in through it.
+ *
+ * @param name the provider's name on the console's button
+ * @param clientSecret empty for a public client
+ * @param authorities the CAs of the provider's certificate; empty for the JDK's
+ * @param domains in lower case; each admits its verified addresses
+ * @param teamInvitationsAdmit whether a team's invitation admits a person, as an operator's does
+ */
+public record SignInConfig(
+        URI issuer,
+        String name,
+        String clientId,
+        Optional<String> clientSecret,
+        List<X509Certificate> authorities,
+        List<String> scopes,
+        String groupsClaim,
+        List<String> domains,
+        List<Group> groups,
+        boolean teamInvitationsAdmit,
+        Duration sessionLifetime) {
+    /** What the members of one of the provider's groups get, besides admission. */
+    public record Group(String value, Optional<String> team, TeamRole role, Optional<OperatorRole> operatorRole) {}
+
+    /** The roles that the console tells apart, the stronger one first. */
+    public enum OperatorRole {
+        ADMIN,
+        READ
+    }
+
+    /** Whether requests to this URL may carry secrets: it uses TLS, or stays on this machine. */
+    public static boolean isSafe(URI url) {
+        String host = Objects.requireNonNullElse(url.getHost(), "");
+        return "https".equals(url.getScheme())
+                ? !host.isEmpty()
+                : "http".equals(url.getScheme()) && host.matches("localhost|\\[::1]|127(\\.[0-9]+){3}");
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return "SignInConfig[" + issuer + "]";
+    }
+}

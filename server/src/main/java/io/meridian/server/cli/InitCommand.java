@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.cli;
+
+import io.meridian.server.config.ConfigException;
+import io.meridian.server.config.ConfigLoader;
+import io.meridian.server.node.ExitCode;
+import io.meridian.server.node.StartException;
+import io.meridian.server.setup.ClusterSpec;
+import io.meridian.server.setup.ClusterSpec.Member;
+import io.meridian.server.setup.SetupFolder;
+import io.meridian.server.setup.SetupFolder.Platform;
+import io.meridian.store.files.FileErrors;
+import io.meridian.time.NodeClock;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code meridian init}. */
+@Command(
+        name = "init",
+        description = "Writes the configuration, secrets and certificates for each node of a new cluster.",
+        mixinStandardHelpOptions = true,
+        footer = {"", "Without --region it asks. It overwrites no file, so it can be repeated."})
+public final class InitCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+
+    @Option(
+            names = "--region",
+            paramLabel = "NAME=HOST,...",
+            description =
+                    "A region, and the machines of its nodes. May be repeated. Nodes on one host get consecutive ports. "
+                            + "For Helm, give only the name.")
+    private List<String> regions = new ArrayList<>();
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "The cluster's name, which cannot change (default: main).")
+    private @Nullable String cluster;
+
+    @Option(names = "--account", paramLabel = "NAME", description = "The first account (default: team).")
+    private String account = "team";
+
+    @Option(
+            names = "--public-host",
+            paramLabel = "REGION=HOST",
+            description =
+                    "The name at which clients reach a region, such as a load balancer's (default: its first host).")
+    private Map<String, String> publicHosts = new LinkedHashMap<>();
+
+    @Option(names = "--for", paramLabel = "PLATFORM", description = "systemd (the default), compose or helm.")
+    private String platform = "systemd";
+
+    @Option(names = "--port-offset", paramLabel = "N", description = "Adds this number to every default port.")
+    private int portOffset;
+
+    @Option(names = "--out", paramLabel = "FOLDER", description = "The folder to write (default: the cluster's name).")
+    private @Nullable Path out;
+
+    InitCommand() {}
+
+    @Override
+    public Integer call() throws StartException {
+        try {
+            Platform target = Stream.of(Platform.values())
+                    .filter(known -> known.name().equalsIgnoreCase(platform))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("--for takes systemd, compose or helm"));
+            if (regions.isEmpty()) {
+                ask(target);
+            }
+            ClusterSpec wanted = new ClusterSpec(
+                    Objects.requireNonNullElse(cluster, "main"), hosts(), publicHosts, account, portOffset);
+            SetupFolder folder = new SetupFolder(out == null ? Path.of(wanted.cluster()) : out);
+            Instant now = NodeClock.ofSystem().instant();
+            if (target == Platform.HELM) {
+                folder.writeHelm(wanted, now);
+            } else {
+                folder.writeNodes(wanted, target, now);
+                warn(folder.root().resolve(wanted.members().getFirst().name()).resolve(SetupFolder.CONFIG));
+            }
+            report(wanted, target, folder);
+            return ExitCode.OK;
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(
+                    spec.commandLine(), Terminal.printable(String.valueOf(invalid.getMessage())), invalid);
+        } catch (IOException failed) {
+            throw new StartException(ExitCode.IO, FileErrors.text(failed), failed);
+        }
+    }
+
+    private void ask(Platform target) throws IOException {
+        BufferedReader answers = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
+        if (cluster == null) {
+            cluster = answer(answers, "Name of the cluster", "main");
+        }
+        String region = answer(answers, "Name of the first region", "local");
+        while (!region.isEmpty()) {
+            regions.add(
+                    target == Platform.HELM
+                            ? region
+                            : region + "="
+                                    + answer(
+                                            answers,
+                                            "Hosts in " + region
+                                                    + ", separated by commas; three survive the loss of one",
+                                            "localhost"));
+            region = answer(answers, "Name of another region, or nothing to finish", "");
+        }
+    }
+
+    private String answer(BufferedReader answers, String question, String usual) throws IOException {
+        spec.commandLine().getErr().print(question + (usual.isEmpty() ? "" : " [" + usual + "]") + ": ");
+        spec.commandLine().getErr().flush();
+        String line = answers.readLine();
+        if (line == null && !usual.isEmpty()) {
+            throw new IllegalArgumentException("there is no answer: give --region NAME=HOST,HOST,HOST");
+        }
+        return line == null || line.isBlank() ? usual : line.strip();
+    }
+
+    private SequencedMap<String, List<String>> hosts() {
+        SequencedMap<String, List<String>> hosts = new LinkedHashMap<>();
+        for (String region : regions) {
+            String[] parts = region.split("=", 2);
+            List<String> own = parts.length == 1
+                    ? List.of()
+                    : Stream.of(parts[1].split(",", -1)).map(String::strip).toList();
+            if (hosts.put(parts[0], own) != null) {
+                throw new IllegalArgumentException(
+                        "region " + parts[0] + " is given twice: separate its hosts by commas");
+            }
+        }
+        return hosts;
+    }
+
+    private void warn(Path config) throws StartException {
+        try {
+            ConfigLoader.load(config, Map.of())
+                    .warnings()
+                    .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
+        } catch (ConfigException invalid) {
+            throw ConfigOption.refusal(invalid);
+        }
+    }
+
+    private void report(ClusterSpec wanted, Platform target, SetupFolder folder) throws IOException {
+        PrintWriter text = spec.commandLine().getOut();
+        folder.kept().forEach(file -> text.println("Kept " + file + " as it was."));
+        text.println("Wrote " + folder.root() + ". Keep it private: it has the CA's key and every secret.");
+        text.println();
+        String console =
+                target == Platform.HELM ? reportHelm(wanted, folder, text) : reportNodes(wanted, target, folder, text);
+        text.println();
+        text.println("Then sign in as " + wanted.account() + ":");
+        text.println("  " + console + "/console/#token="
+                + Files.readString(folder.accountKey()).strip());
+        text.println("Your browser warns until it trusts " + folder.authority() + ".");
+        text.println("The operator's token, which also shows the cluster, is in " + folder.operatorToken() + ".");
+        text.flush();
+    }
+
+    /** Returns the console's URL. */
+    private static String reportNodes(ClusterSpec wanted, Platform target, SetupFolder folder, PrintWriter text) {
+        List<Member> nodes = wanted.members();
+        boolean isCopied = nodes.size() > 1 && !nodes.getFirst().isLocal();
+        if (isCopied) {
+            text.println("Copy each node's folder to its machine:");
+            nodes.forEach(node -> text.println("  scp -rp "
+                    + Terminal.word(folder.root().resolve(node.name()).toString()) + " "
+                    + (node.host().contains(":") ? "'[" + node.host() + "]:'" : node.host() + ":")));
+        }
+        text.println(
+                nodes.size() == 1
+                        ? "Start the node on " + nodes.getFirst().host() + ":"
+                        : isCopied ? "Start it there:" : "Start the nodes:");
+        for (Member node : nodes) {
+            Path own = isCopied ? Path.of(node.name()) : folder.root().resolve(node.name());
+            text.println(
+                    target == Platform.COMPOSE
+                            ? "  RUN_AS=\"$(id -u):$(id -g)\" docker compose -f "
+                                    + Terminal.word(own.resolve("compose.yaml").toString()) + " up -d"
+                            : "  meridian server --config "
+                                    + Terminal.word(
+                                            own.resolve(SetupFolder.CONFIG).toString()));
+        }
+        return SetupFolder.consoleOf(nodes.getFirst());
+    }
+
+    /** Returns the console's URL. */
+    private static String reportHelm(ClusterSpec wanted, SetupFolder folder, PrintWriter text) {
+        text.println("Install it, with your image:");
+        text.println("  kubectl apply -f "
+                + Terminal.word(folder.root().resolve("secrets.yaml").toString()));
+        for (String region : wanted.hosts().keySet()) {
+            text.println("  helm install meridian-" + region + " k8s/chart -n meridian -f "
+                    + Terminal.word(folder.root().resolve("values.yaml").toString())
+                    + " --set-string region=" + region + ",image.repository=REPOSITORY,image.tag=TAG");
+        }
+        text.println("  kubectl -n meridian port-forward service/meridian-"
+                + wanted.hosts().firstEntry().getKey() + "-console 8000");
+        return "https://localhost:8000";
+    }
+}

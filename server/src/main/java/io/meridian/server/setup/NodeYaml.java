@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.setup;
+
+import io.meridian.metadata.HostPort;
+import io.meridian.server.setup.ClusterSpec.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/** A configuration file that {@code meridian init} has written, and that the operator may have edited since. */
+final class NodeYaml {
+    private final Path file;
+    private final Map<?, ?> root;
+
+    /** Keeps every scalar as the text that it is, as the configuration's reader does. */
+    private static final class TextResolver extends Resolver {
+        @Override
+        protected void addImplicitResolvers() {}
+    }
+
+    private NodeYaml(Path file, Map<?, ?> root) {
+        this.file = file;
+        this.root = root;
+    }
+
+    static NodeYaml read(Path file) throws IOException {
+        try {
+            Object root = yaml().load(Files.readString(file));
+            return new NodeYaml(file, root instanceof Map<?, ?> map ? map : Map.of());
+        } catch (YAMLException _) {
+            // Its message would quote the file, which may hold secrets.
+            throw new IllegalArgumentException(file + " is not valid: run 'meridian config check' on it");
+        }
+    }
+
+    private static Yaml yaml() {
+        DumperOptions output = new DumperOptions();
+        output.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+        LoaderOptions input = new LoaderOptions();
+        return new Yaml(new SafeConstructor(input), new Representer(output), output, input, new TextResolver());
+    }
+
+    private Optional<Object> find(String... path) {
+        Object value = root;
+        for (String key : path) {
+            value = value instanceof Map<?, ?> section ? section.get(key) : null;
+        }
+        return Optional.ofNullable(value);
+    }
+
+    private Map<Object, Object> section(String... path) {
+        return find(path).orElse(null) instanceof Map<?, ?> section
+                ? new LinkedHashMap<>(section)
+                : new LinkedHashMap<>();
+    }
+
+    private String text(String... path) {
+        return find(path)
+                .map(Object::toString)
+                .orElseThrow(() -> new IllegalArgumentException(file + " lacks '" + String.join(".", path) + "'"));
+    }
+
+    String cluster() {
+        return text("cluster");
+    }
+
+    boolean isJoining() {
+        return find("join", "address").isPresent();
+    }
+
+    /** The node whose file this is. */
+    Member member() {
+        String name = text("node");
+        if (isJoining()) {
+            return memberAt(name, text("join", "region"), text("join", "address"));
+        }
+        return listed().stream()
+                .filter(node -> node.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(file + " lacks its own node under 'regions'"));
+    }
+
+    /** Whether these are the nodes under {@code regions}. */
+    boolean lists(List<Member> members) {
+        return Set.copyOf(listed()).equals(Set.copyOf(members));
+    }
+
+    private List<Member> listed() {
+        List<Member> listed = new ArrayList<>();
+        for (Object region : section("regions").keySet()) {
+            section("regions", region.toString(), "nodes")
+                    .forEach((name, peer) -> listed.add(memberAt(name.toString(), region.toString(), peer.toString())));
+        }
+        return listed;
+    }
+
+    private static Member memberAt(String name, String region, String peer) {
+        HostPort address = HostPort.parse(peer);
+        return new Member(name, region, address.host(), address.port() - Member.PEER);
+    }
+
+    /** The same configuration for a node that asks to be added. */
+    String forJoining(Member node) {
+        Map<Object, Object> join = section("join");
+        join.put("region", node.region());
+        join.put("address", node.at(Member.PEER).toString());
+        Map<Object, Object> kafka = section("kafka");
+        kafka.put("advertised-address", node.at(Member.KAFKA).toString());
+        Map<Object, Object> all = section();
+        all.put("node", node.name());
+        all.put("listen", node.listen());
+        all.put("join", join);
+        all.put("kafka", kafka);
+        all.put("initial-cluster-state", "existing");
+        all.remove("bootstrap");
+        return "# Written by 'meridian join-token', from the configuration of " + text("node") + ".\n"
+                + yaml().dump(all);
+    }
+}

@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.setup;
+
+import io.meridian.metadata.AccessToken;
+import io.meridian.server.setup.ClusterSpec.Member;
+import io.meridian.server.tls.CertificateAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The folder that {@code meridian init} writes, and that stays with the operator. No file in it is ever overwritten, so
+ * an interrupted run can be repeated.
+ *
+ * <pre>
+ * secrets/   every secret, including the operator's token and the account's key
+ * certs/     the CA with its key, and all certificates
+ * NODE/      what one node needs: node.yaml, secrets/, certs/, and a systemd unit or a Compose file
+ * </pre>
+ */
+public final class SetupFolder {
+    public static final String CONFIG = "node.yaml";
+
+    static final String OPERATOR_TOKEN = "operator-token";
+    static final String ACCOUNT_KEY = "account-key";
+    static final List<String> NODE_SECRETS = List.of("peer-secret", "token-key", "backup-key");
+
+    /** Long enough to copy the folders after a weekend; the marker file guards a cluster meanwhile. */
+    static final Duration BOOTSTRAP_WINDOW = Duration.ofDays(7);
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Path root;
+    private final List<Path> kept = new ArrayList<>();
+
+    /** What runs the nodes. */
+    public enum Platform {
+        SYSTEMD,
+        COMPOSE,
+        HELM
+    }
+
+    public SetupFolder(Path root) {
+        this.root = root;
+    }
+
+    public Path root() {
+        return root;
+    }
+
+    /** The files that existed with another content, and were left as they were. */
+    public List<Path> kept() {
+        return List.copyOf(kept);
+    }
+
+    public Path authority() {
+        return CertificateAuthority.certificateIn(root.resolve("certs"));
+    }
+
+    public Path operatorToken() {
+        return root.resolve("secrets").resolve(OPERATOR_TOKEN);
+    }
+
+    public Path accountKey() {
+        return root.resolve("secrets").resolve(ACCOUNT_KEY);
+    }
+
+    /** The URL of a node's console port. */
+    public static String consoleOf(Member node) {
+        return "https://" + node.at(Member.CONSOLE);
+    }
+
+    /** Writes a folder for each node. */
+    public void writeNodes(ClusterSpec spec, Platform platform, Instant now) throws IOException {
+        List<Member> members = spec.members();
+        for (NodeYaml existing : nodes()) {
+            if (!existing.isJoining() && !(existing.cluster().equals(spec.cluster()) && existing.lists(members))) {
+                throw new IllegalArgumentException(
+                        root + " has the files of a cluster with another name or other nodes: choose "
+                                + "another --out, or add a node with 'meridian join-token'");
+            }
+        }
+        String operator = digestOf(OPERATOR_TOKEN);
+        String account = digestOf(ACCOUNT_KEY);
+        Instant deadline = now.plus(BOOTSTRAP_WINDOW).truncatedTo(ChronoUnit.DAYS);
+        var _ = authorityOf(spec.cluster())
+                .commonHosts(List.copyOf(spec.publicHosts().values()));
+        for (Member node : members) {
+            Path folder = root.resolve(node.name());
+            for (String name : NODE_SECRETS) {
+                create(folder.resolve("secrets").resolve(name), secret(name) + "\n");
+            }
+            addCertificates(spec.cluster(), node);
+            addService(node, platform);
+            // Last, because it marks the folder as complete.
+            create(folder.resolve(CONFIG), Templates.nodeYaml(spec, node, operator, account, deadline));
+        }
+    }
+
+    /** Writes the values of the Helm chart, and the Secrets that it needs. */
+    public void writeHelm(ClusterSpec spec, Instant now) throws IOException {
+        if (spec.hosts().values().stream().anyMatch(hosts -> !hosts.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "Kubernetes names the pods: give only the regions' names, as in --region us-east");
+        }
+        Path values = root.resolve("values.yaml");
+        String regions = Templates.helmRegions(spec);
+        if (Files.exists(values) && !Files.readString(values).contains(regions)) {
+            throw new IllegalArgumentException(
+                    root + " has the values of a cluster with another name or other regions: choose another --out");
+        }
+        Path certs = root.resolve("certs");
+        CertificateAuthority authority = authorityOf(spec.cluster());
+        if (Files.notExists(certs.resolve("pod.pem"))) {
+            authority.issue("pod", authority.commonHosts(Templates.helmHosts(spec)));
+        }
+        Map<String, Map<String, String>> secrets = new LinkedHashMap<>();
+        secrets.put("meridian-peers", Map.of("secret", secret("peer-secret")));
+        secrets.put(
+                "meridian-tokens",
+                Map.of(
+                        "default",
+                        secret("database-token"),
+                        "token-key",
+                        secret("token-key"),
+                        "backup-key",
+                        secret("backup-key")));
+        secrets.put(
+                "meridian-certificates",
+                Map.of(
+                        "tls.crt", Files.readString(certs.resolve("pod.pem")),
+                        "tls.key", Files.readString(certs.resolve("pod-key.pem")),
+                        "ca.crt", Files.readString(authority())));
+        create(root.resolve("secrets.yaml"), Templates.kubernetesSecrets(secrets));
+        create(
+                values,
+                Templates.helmValues(
+                        spec,
+                        digestOf(OPERATOR_TOKEN),
+                        digestOf(ACCOUNT_KEY),
+                        now.plus(BOOTSTRAP_WINDOW).truncatedTo(ChronoUnit.DAYS)));
+    }
+
+    /** The nodes that the cluster has started with. */
+    public List<Member> seeds() throws IOException {
+        return nodes().stream()
+                .filter(node -> !node.isJoining())
+                .map(NodeYaml::member)
+                .toList();
+    }
+
+    /**
+     * Writes the folder of a node that joins the running cluster, unless it exists. It is a copy of another node's, so
+     * that it has the operator's changes.
+     *
+     * @param region may be left out if there is only one
+     */
+    public Path writeJoiningNode(String name, Optional<String> region, String host) throws IOException {
+        List<NodeYaml> nodes = nodes();
+        List<String> regions = seeds().stream().map(Member::region).distinct().toList();
+        if (regions.isEmpty()) {
+            throw new IllegalArgumentException(
+                    root + " has no node's folder: give the folder that 'meridian init' wrote");
+        }
+        if (region.map(given -> !regions.contains(given)).orElse(regions.size() > 1)) {
+            throw new IllegalArgumentException("give one of these with --region: " + String.join(", ", regions));
+        }
+        Member wanted = new Member(name, region.orElse(regions.getFirst()), host, 0);
+        Path folder = root.resolve(name);
+        for (NodeYaml other : nodes) {
+            Member known = other.member();
+            if (known.name().equals(name)) {
+                if (other.isJoining()
+                        && known.host().equals(host)
+                        && known.region().equals(wanted.region())) {
+                    return folder;
+                }
+                throw new IllegalArgumentException("there is a node " + name + " already: choose another name");
+            }
+        }
+        if (List.of("certs", "secrets", "authority").contains(name)) {
+            throw new IllegalArgumentException("'" + name + "' cannot name a node: choose another name");
+        }
+        NodeYaml model = nodes.stream()
+                .filter(node -> !node.isJoining() && node.member().region().equals(wanted.region()))
+                .findFirst()
+                .orElseThrow();
+        Member node = ClusterSpec.placed(
+                wanted,
+                nodes.stream().map(NodeYaml::member).toList(),
+                model.member().offset());
+        Path source = root.resolve(model.member().name());
+        try (Stream<Path> secrets = Files.list(source.resolve("secrets"))) {
+            for (Path secret : secrets.toList()) {
+                create(folder.resolve("secrets").resolve(secret.getFileName()), Files.readString(secret));
+            }
+        }
+        addCertificates(model.cluster(), node);
+        addService(node, Files.exists(source.resolve("compose.yaml")) ? Platform.COMPOSE : Platform.SYSTEMD);
+        create(folder.resolve(CONFIG), model.forJoining(node));
+        return folder;
+    }
+
+    private List<NodeYaml> nodes() throws IOException {
+        List<NodeYaml> nodes = new ArrayList<>();
+        if (Files.isDirectory(root)) {
+            try (Stream<Path> folders = Files.list(root)) {
+                for (Path file : folders.map(folder -> folder.resolve(CONFIG))
+                        .filter(Files::exists)
+                        .sorted()
+                        .toList()) {
+                    nodes.add(NodeYaml.read(file));
+                }
+            }
+        }
+        return nodes;
+    }
+
+    private CertificateAuthority authorityOf(String cluster) throws IOException {
+        return CertificateAuthority.in(createPrivateFolder(root.resolve("certs")), cluster);
+    }
+
+    private void addCertificates(String cluster, Member node) throws IOException {
+        Path certs = root.resolve("certs");
+        if (Files.notExists(certs.resolve(node.name() + ".pem"))) {
+            CertificateAuthority authority = authorityOf(cluster);
+            Set<String> hosts = new LinkedHashSet<>(List.of(node.host(), "localhost", "127.0.0.1"));
+            hosts.addAll(authority.commonHosts(List.of()));
+            authority.issue(node.name(), hosts);
+        }
+        for (String name : List.of("authority.pem", node.name() + ".pem", node.name() + "-key.pem")) {
+            create(root.resolve(node.name()).resolve("certs").resolve(name), Files.readString(certs.resolve(name)));
+        }
+    }
+
+    private void addService(Member node, Platform platform) throws IOException {
+        Path folder = root.resolve(node.name());
+        if (platform == Platform.COMPOSE) {
+            create(folder.resolve("compose.yaml"), Templates.compose(node));
+        } else {
+            create(folder.resolve("meridian.service"), Templates.systemdUnit(node));
+        }
+    }
+
+    private String digestOf(String name) throws IOException {
+        return AccessToken.of(secret(name)).sha256();
+    }
+
+    /** Reads a secret, which is made if it does not exist. */
+    private String secret(String name) throws IOException {
+        Path file = root.resolve("secrets").resolve(name);
+        if (Files.notExists(file)) {
+            byte[] bytes = new byte[32];
+            RANDOM.nextBytes(bytes);
+            create(file, HexFormat.of().formatHex(bytes) + "\n");
+        }
+        return Files.readString(file).strip();
+    }
+
+    private void create(Path file, String content) throws IOException {
+        if (!createPrivateFile(file, content)) {
+            kept.add(file);
+        }
+    }
+
+    /** Creates a file atomically, for its owner alone. Returns false if it exists with another content. */
+    static boolean createPrivateFile(Path file, String content) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return Files.readString(file).equals(content);
+        }
+        Path folder =
+                createPrivateFolder(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+        Path part = Files.createTempFile(folder, ".", ".tmp");
+        try {
+            Files.writeString(part, content, StandardOpenOption.SYNC);
+            Files.move(part, file);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        return true;
+    }
+
+    static Path createPrivateFolder(Path folder) throws IOException {
+        return Files.createDirectories(
+                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+}

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.control.identity.BootstrapMarker;
+import io.meridian.server.config.ConfigException;
+import io.meridian.server.config.ConfigLoader;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.node.Node;
+import io.meridian.server.setup.JoinToken;
+import io.meridian.server.setup.SetupFolder;
+import io.meridian.server.tls.CertificateAuthority;
+import io.meridian.server.tls.Certificates;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@code meridian init}, and loads what it writes. The console's browser tests start such clusters. */
+final class InitCommandTest {
+    private static final String US = "us=10.0.0.1,10.0.0.2,db-3.example.com";
+
+    @TempDir
+    private Path folder;
+
+    private String output = "";
+
+    private int init(String... args) {
+        StringWriter text = new StringWriter();
+        int status = Meridian.commandLine()
+                .setOut(new PrintWriter(text))
+                .setErr(new PrintWriter(text, true))
+                .execute(Stream.concat(Stream.of("init", "--out", folder.toString()), Stream.of(args))
+                        .toArray(String[]::new));
+        output = text.toString();
+        return status;
+    }
+
+    private ConfigLoader.Loaded load(Path node, Map<String, String> environment) throws ConfigException {
+        return ConfigLoader.load(node.resolve("node.yaml"), environment);
+    }
+
+    private NodeConfig configOf(String node) throws ConfigException {
+        return load(folder.resolve(node), Map.of()).config();
+    }
+
+    private static Map<Path, String> filesIn(Path root) throws IOException {
+        Map<Path, String> all = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                all.put(root.relativize(file), Files.readString(file));
+            }
+        }
+        return all;
+    }
+
+    @Test
+    void eachFolderWorksWhereverItIsCopiedAndHasOnlyItsOwnSecrets(@TempDir Path machine) throws Exception {
+        assertThat(init(
+                        "--region",
+                        US,
+                        "--region",
+                        "west=fd00::1,fd00::2,fd00::3",
+                        "--public-host",
+                        "us=db.example.com"))
+                .as(output)
+                .isZero();
+        String key = Files.readString(folder.resolve("secrets/account-key")).strip();
+        assertThat(output)
+                .contains("https://10.0.0.1:8000/console/#token=" + key, "west-1 '[fd00::1]:'")
+                .doesNotContain("warning:");
+
+        Path copied = Files.move(folder.resolve("us-2"), machine.resolve("node"));
+        ConfigLoader.Loaded loaded = load(copied, Map.of());
+
+        assertThat(loaded.warnings()).isEmpty();
+        assertThat(loaded.config().data()).isEqualTo(copied.resolve("data"));
+        assertThat(loaded.config().management().api().regions().urlsByRegion())
+                .hasEntrySatisfying(
+                        "us", urls -> assertThat(urls.redis()).hasValue(URI.create("rediss://db.example.com:6379")));
+        assertThat(Node.certificates(loaded.config()).orElseThrow().privateCa())
+                .hasValue(Files.readString(folder.resolve("certs/authority.pem")));
+        assertThat(String.join("", filesIn(copied).values()))
+                .doesNotContain(
+                        key,
+                        Files.readString(folder.resolve("secrets/operator-token"))
+                                .strip(),
+                        Files.readString(folder.resolve("certs/authority/authority-key.pem")),
+                        Files.readString(folder.resolve("certs/us-1-key.pem")));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copied.resolve("secrets/peer-secret"))))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void aRepetitionOverwritesNothingAndOtherNodesAreRefused() throws Exception {
+        assertThat(init("--region", US)).isZero();
+        Files.writeString(folder.resolve("us-1/node.yaml"), "limits: {maxmemory: 1GiB}\n", StandardOpenOption.APPEND);
+        Map<Path, String> before = filesIn(folder);
+        Files.delete(folder.resolve("us-2/secrets/peer-secret"));
+
+        assertThat(init("--region", US)).isZero();
+        assertThat(output).contains("Kept " + folder.resolve("us-1/node.yaml"));
+        assertThat(init("--region", "us=10.0.0.1")).isEqualTo(2);
+        assertThat(output).contains("other nodes");
+        assertThat(filesIn(folder)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        us                    | has no hosts
+        us=10.0.0.1:7400      | without a port
+        us=0.0.0.0            | is not a machine's
+        us=a,,b               | is not a machine's
+        us=a"}                | is not a machine's
+        US East=a             | cannot name a region
+        us=localhost,10.0.0.2 | cannot reach a loopback
+        """)
+    void badInputWritesNothing(String region, String message) {
+        assertThat(init("--region", region)).isEqualTo(2);
+        assertThat(output).contains(message);
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void theMarkerAndTheDeadlineEachForbidASecondBootstrapUnlessTheOperatorAllowsIt() throws Exception {
+        assertThat(init("--region", "local=localhost")).isZero();
+        Path node = folder.resolve("local-1");
+        Instant now = Instant.now();
+        Instant later = now.plus(Duration.ofDays(8));
+        assertThat(configOf("local-1").join().mayBootstrapAt(now)).isTrue();
+        assertThat(configOf("local-1").join().mayBootstrapAt(later)).isFalse();
+
+        new BootstrapMarker(node.resolve("bootstrapped"), "main").write();
+
+        assertThat(configOf("local-1").join().mayBootstrapAt(now)).isFalse();
+        assertThat(load(node, Map.of("MERIDIAN_CLUSTER", "restored"))
+                        .config()
+                        .join()
+                        .mayBootstrapAt(now))
+                .isTrue();
+        assertThat(load(node, Map.of("MERIDIAN_INITIAL_CLUSTER_STATE", "new"))
+                        .config()
+                        .join()
+                        .mayBootstrapAt(later))
+                .isTrue();
+    }
+
+    @Test
+    void aJoiningNodeGetsTheOperatorsChangesThroughItsTokenAlone(@TempDir Path machine) throws Exception {
+        assertThat(init("--region", US)).isZero();
+        Files.writeString(folder.resolve("us-1/node.yaml"), "limits: {reply-bytes: 3MiB}\n", StandardOpenOption.APPEND);
+        Path written = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.1");
+        String authority = Files.readString(folder.resolve("certs/authority.pem"));
+        JoinToken token = JoinToken.random("us-4", "https://10.0.0.1:8000", authority);
+        String sealed = token.pack(written);
+
+        assertThatThrownBy(
+                        () -> JoinToken.random("us-4", token.url(), authority).unpack(sealed, machine))
+                .hasMessageContaining("do not belong");
+        assertThatThrownBy(() -> JoinToken.parse(token.text().substring(0, 300)))
+                .hasMessageContaining("not a complete");
+        JoinToken.parse(token.text()).unpack(sealed, machine);
+
+        assertThat(filesIn(machine)).isEqualTo(filesIn(written));
+        NodeConfig config = load(machine, Map.of()).config();
+        assertThat(config.limits().replyBytes()).isEqualTo(3 << 20);
+        assertThat(config.listen().resp().port())
+                .as("the host has another node")
+                .isEqualTo(6380);
+        assertThat(config.join().requestsJoin()).isTrue();
+        assertThat(config.join().mayBootstrap()).isFalse();
+    }
+
+    @Test
+    void theClientPortsCanHaveAnotherCertificateThatIsReloaded(@TempDir Path other) throws Exception {
+        assertThat(init("--region", "local=localhost")).isZero();
+        CertificateAuthority issuer = CertificateAuthority.in(other, "public");
+        issuer.issue("web", List.of("localhost"), Duration.ofDays(30));
+        Certificates certificates = Node.certificates(load(
+                                folder.resolve("local-1"),
+                                Map.of(
+                                        "MERIDIAN_TLS_CLIENT_PORTS_CERTIFICATE",
+                                                other.resolve("web.pem").toString(),
+                                        "MERIDIAN_TLS_CLIENT_PORTS_KEY",
+                                                other.resolve("web-key.pem").toString()))
+                        .config())
+                .orElseThrow();
+        long expiry = certificates.expiryMillis();
+
+        issuer.issue("web", List.of("localhost"), Duration.ofDays(90));
+        certificates.reload();
+
+        assertThat(certificates.expiryMillis() - expiry)
+                .isGreaterThan(Duration.ofDays(59).toMillis());
+        assertThat(certificates.privateCa())
+                .as("the nodes' CA does not sign it")
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"change-me", "CHANGEME-too", "demo-secret"})
+    void anExampleSecretIsWarnedOf(String secret) throws Exception {
+        assertThat(init("--region", "local=localhost")).isZero();
+        Files.writeString(folder.resolve("local-1/secrets/peer-secret"), secret);
+
+        assertThat(load(folder.resolve("local-1"), Map.of()).warnings())
+                .singleElement()
+                .asString()
+                .contains("peer-secret-file", "is an example")
+                .doesNotContain(secret);
+    }
+}
