@@ -11,6 +11,7 @@ const LAYERS = {
   lib: [],
   api: ["lib"],
   ui: ["lib", "api"],
+  account: [...SHARED, "databases"],
   cli: SHARED,
   cluster: SHARED,
   connect: SHARED,

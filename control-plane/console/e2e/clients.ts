@@ -43,9 +43,11 @@ export function clientsIn(folder: string) {
   writeFileSync(join(folder, "package.json"), '{"type": "module"}');
 
   function run(command: string, options: string[], file: string, code: string, input = "") {
+    const [, name = "", value] = /^\/\/ Run it with: (\w+)=(\S+)/.exec(code) ?? [];
+    const env = value === undefined ? process.env : { ...process.env, [name]: value };
     writeFileSync(join(folder, file), code);
     return new Promise<string>((resolve, reject) => {
-      const child = execFile(command, [...options, file], { cwd: folder, timeout: 90_000 }, (error, output) =>
+      const child = execFile(command, [...options, file], { cwd: folder, env, timeout: 90_000 }, (error, output) =>
         error ? reject(error) : resolve(output),
       );
       child.stdin?.end(input || undefined);

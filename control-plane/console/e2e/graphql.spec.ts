@@ -24,6 +24,11 @@ test("runs mutations, queries and subscriptions, and offers the schema's fields"
   await expect(response(page)).toContainText(JSON.stringify(HTML));
   await screenshots(page, "graphql");
 
+  await editor(page).fill("");
+  await editor(page).pressSequentially("{ redisHGetA");
+  await page.getByRole("option", { name: /redisHGetAll/ }).click();
+  await expect(editor(page)).toHaveText("{ redisHGetAll}");
+
   await run(page, "{ redisNope }");
   await expect(page.getByRole("alert")).toContainText("redisNope");
 

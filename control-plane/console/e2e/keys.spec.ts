@@ -57,7 +57,9 @@ test("the tree is browsed by keyboard, and filtered by pattern, type and branch 
   await page.getByLabel("Filter by type").selectOption("string");
   await expect(page.getByRole("treeitem")).toHaveText(["stringuser:2", "stringuser:10"]);
   await page.getByLabel("Filter keys").fill("cart:1:b");
-  await page.getByRole("button", { name: "Exact match" }).click();
+  await expect(page.getByRole("treeitem")).toHaveText(["stringcart:1:b"]);
+  await expect(page.getByRole("button", { name: "Exact match" })).toBeHidden();
+  await page.getByRole("treeitem").click();
   await expect(title(page)).toHaveText("cart:1:b");
 });
 

@@ -12,7 +12,7 @@ test("an API key signs in by keyboard, and sees no cluster @long", async ({ page
   await page.getByLabel("API key or token").fill(API_KEY);
   await page.keyboard.press("Enter");
   await expect(page.getByText("Nothing here")).toBeVisible();
-  await expect(page.getByRole("navigation", { name: "Main" }).getByRole("link")).toHaveText(["Databases"]);
+  await expect(page.getByRole("navigation", { name: "Main" }).getByRole("link")).toHaveText(["Databases", "Account"]);
 
   await page.getByRole("button", { name: "Sign out" }).click();
   await expect(page.getByRole("heading", { name: "Sign in" })).toBeVisible();
@@ -21,7 +21,11 @@ test("an API key signs in by keyboard, and sees no cluster @long", async ({ page
 
 test("the demo's link signs in as an operator, and leaves no token in the address", async ({ page }) => {
   await page.goto(`${origin()}/console/#token=${OPERATOR_TOKEN}`);
-  await expect(page.getByRole("navigation", { name: "Main" }).getByRole("link")).toHaveText(["Databases", "Cluster"]);
+  await expect(page.getByRole("navigation", { name: "Main" }).getByRole("link")).toHaveText([
+    "Databases",
+    "Cluster",
+    "Account",
+  ]);
   await expect(page).toHaveURL(`${origin()}/console/#/databases`);
 });
 

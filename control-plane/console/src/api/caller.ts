@@ -12,6 +12,8 @@ export interface Account {
   role?: string;
   /** Present if the credential is a database's token. */
   database_id?: string;
+  /** Present if a person's session can act as an operator. */
+  operator_role?: string;
 }
 
 /** Who is signed in. The flags only decide what is offered; the server checks every request. */

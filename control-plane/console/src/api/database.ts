@@ -20,6 +20,8 @@ export interface Database {
   modifying_state: string;
   /** Absent if the answering node has no replica. */
   asleep?: boolean;
+  /** Absent if the answering node has no replica. */
+  memory_used_bytes?: number;
   /** What a nearly full node leaves to it; absent unless it holds about that much. */
   memory_share_bytes?: number;
   creation_time: number;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { currentToken, signOut } from "./session";
+import { currentToken, dropToken } from "./session";
 
 const TIMEOUT_MILLIS = 60_000;
 
@@ -62,7 +62,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
     throw noResponse();
   }
   if (response.status === 401 && token === currentToken()) {
-    signOut("Your key or token is not accepted any more. It may have been rotated or revoked.");
+    dropToken();
   }
   return response;
 }

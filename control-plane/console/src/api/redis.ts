@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useMemo } from "react";
+import { createContext, use, useMemo } from "react";
 import { fromText, toBase64, type Bytes } from "../lib/bytes";
 import { randomHex } from "../lib/randomHex";
 import { databasePath, useDatabase } from "./database";
@@ -68,8 +68,11 @@ function orThrow(reply: Reply | undefined): Reply {
 /** Runs commands over the REST API, with exact bytes in both directions. Reads see this tab's earlier writes. */
 export class Redis {
   readonly databaseId: string;
+  /** The numbered database, as with SELECT. */
+  readonly number: number;
 
-  constructor(databaseId: string) {
+  constructor(databaseId: string, number = 0) {
+    this.number = number;
     this.databaseId = databaseId;
   }
 
@@ -120,6 +123,7 @@ export class Redis {
         "Upstash-Response-Format": "resp2",
         ...(sent.token && { "Upstash-Sync-Token": sent.token }),
         ...once,
+        ...(this.number !== 0 && { "Meridian-Db": String(this.number) }),
         ...(consistency && { "Meridian-Consistency": consistency }),
       },
       signal: options.signal,
@@ -157,8 +161,12 @@ export class Redis {
   }
 }
 
+/** The numbered database that a view has selected. */
+export const NumberContext = createContext(0);
+
 /** The client of the database whose page is open. */
 export function useRedis(): Redis {
   const id = useDatabase().database_id;
-  return useMemo(() => new Redis(id), [id]);
+  const number = use(NumberContext);
+  return useMemo(() => new Redis(id, number), [id, number]);
 }

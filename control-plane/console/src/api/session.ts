@@ -44,3 +44,28 @@ export function signInFromLink(): void {
     signIn(token);
   }
 }
+
+/** The token of a person's session without its scope; undefined for any other credential. */
+export function personalToken(token = session.token): string | undefined {
+  return /^mas_[\w-]+/.exec(token ?? "")?.[0];
+}
+
+/** Makes a person's session act in a team, as `operator`, or with an empty scope for its own account. */
+export function switchScope(scope: string): void {
+  const token = personalToken();
+  if (token !== undefined) {
+    signIn(scope === "" ? token : `${token}.${scope}`);
+  }
+}
+
+/** After a 401. A person who has lost a team or a role may still have a session. */
+export function dropToken(): void {
+  const personal = personalToken();
+  if (personal === undefined) {
+    signOut("Your key or token is not accepted any more. It may have been rotated or revoked.");
+  } else if (personal === session.token) {
+    signOut("Your session has ended. Sign in again.");
+  } else {
+    signIn(personal);
+  }
+}

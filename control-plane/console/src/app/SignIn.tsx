@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useMutation } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { LogIn } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { Form } from "react-aria-components";
 import { api, ApiError } from "../api/http";
 import { signIn } from "../api/session";
+import { startSignIn } from "../api/signIn";
 import { useTitle } from "../lib/useTitle";
 import { Button } from "../ui/Button";
 import { TextField } from "../ui/fields";
@@ -28,6 +30,9 @@ export function SignIn({ endedBecause }: { endedBecause?: string }): ReactNode {
   const [token, setToken] = useState("");
   const attempt = useMutation({ mutationFn: verify, onSuccess: (verified) => signIn(verified) });
   const { error } = attempt;
+  const provider = useQuery({ queryKey: ["sign-in"], queryFn: () => api<{ provider?: string }>("/sign-in") }).data
+    ?.provider;
+  const redirect = useMutation({ mutationFn: startSignIn });
   return (
     <main className="centered">
       <Logo />
@@ -40,6 +45,15 @@ export function SignIn({ endedBecause }: { endedBecause?: string }): ReactNode {
       >
         <h1>Sign in</h1>
         {endedBecause && attempt.isIdle && <Notice tone="warning">{endedBecause}</Notice>}
+        {provider !== undefined && (
+          <>
+            <Button variant="primary" icon={LogIn} isPending={redirect.isPending} onPress={() => redirect.mutate()}>
+              Continue with {provider}
+            </Button>
+            {redirect.error && <Notice tone="danger">{messageOf(redirect.error)}</Notice>}
+            <p className="muted small">Or use a key or a token:</p>
+          </>
+        )}
         <TextField
           label="API key or token"
           hint="It stays in this tab, and is forgotten when you close it."
@@ -55,7 +69,7 @@ export function SignIn({ endedBecause }: { endedBecause?: string }): ReactNode {
             {error instanceof ApiError && error.status === 401 ? REFUSED : messageOf(error)}
           </Notice>
         )}
-        <Button type="submit" variant="primary" isPending={attempt.isPending}>
+        <Button type="submit" variant={provider === undefined ? "primary" : "secondary"} isPending={attempt.isPending}>
           Sign in
         </Button>
         <dl className="sign-in-kinds small">

@@ -13,6 +13,7 @@ import { Badge, Card } from "../ui/layout";
 import { messageOf, Notice, QueryView } from "../ui/states";
 import "./connect.css";
 import { loginsOf, ownLogin, render, type Addresses, type Login } from "./logins";
+import { usePrivateCa } from "./privateCa";
 import { RotateDialog } from "./RotateDialog";
 import { SnippetCard } from "./SnippetCard";
 import { urlWithToken } from "./snippets";
@@ -104,7 +105,7 @@ export default function ConnectView(): ReactNode {
   const caller = useCaller();
   const database = useDatabase();
   const { database_id: id, endpoint: host, port, redis_url: redisUrl, rest_url: restUrl } = database;
-  const addresses = { host, port, redisUrl, restUrl };
+  const addresses = { host, port, redisUrl, restUrl, hasPrivateCa: usePrivateCa() !== undefined };
   const ownToken = useSession().token;
   const isOwnToken = caller.database_id !== undefined;
   const query = useQuery({ ...secretsQuery(id), enabled: !isOwnToken });

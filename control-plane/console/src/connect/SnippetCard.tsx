@@ -6,6 +6,7 @@ import { Card } from "../ui/layout";
 import { Notice } from "../ui/states";
 import { CodeBlock } from "./CodeBlock";
 import { render, type Addresses, type Login } from "./logins";
+import { CaNotice } from "./privateCa";
 import { CLIENTS, dotEnv } from "./snippets";
 
 const INSTALL_COMMAND = /((?:npm|pip) install [\w@/-]+)/;
@@ -42,6 +43,7 @@ export function SnippetCard({ addresses, logins }: SnippetCardProps): ReactNode 
         value={client.name}
         onChange={setClientName}
       />
+      <CaNotice />
       {isSigned && client.usesRest && (
         <Notice>
           This database accepts only signed REST requests, so the snippet uses a signing key in place of the token.

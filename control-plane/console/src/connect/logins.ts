@@ -44,7 +44,7 @@ export function ownLogin(caller: Caller, token = ""): Login {
 /** Needs no escaping in any snippet, unlike the mask that replaces it. */
 const STAND_IN = "MaskedSecret0";
 
-export type Addresses = Pick<Target, "host" | "port" | "redisUrl" | "restUrl">;
+export type Addresses = Pick<Target, "host" | "port" | "redisUrl" | "restUrl" | "hasPrivateCa">;
 
 /** Renders text twice: with a login's secrets, and with masks. A missing secret becomes a placeholder in both. */
 export function render(

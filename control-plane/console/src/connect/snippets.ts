@@ -11,6 +11,8 @@ export interface Target {
   user?: string;
   token: string;
   isReadOnly: boolean;
+  /** Whether clients must trust {@link CA_FILE}. */
+  hasPrivateCa?: boolean;
   /** Present if REST requests must be signed. */
   signing?: { keyId: string; key: string };
 }
@@ -26,6 +28,16 @@ export interface Client {
 }
 
 const KEY = "meridian:hello";
+
+export const CA_FILE = "meridian-ca.pem";
+export const READ_CA = `readFileSync("${CA_FILE}")`;
+export const IMPORT_READ = `import { readFileSync } from "node:fs";`;
+
+/** Upstash's SDKs use `fetch`, which takes a CA only from the environment, and Node.js reads that before any .env file. */
+export const NODE_WITH_CA = `NODE_EXTRA_CA_CERTS=${CA_FILE} node`;
+
+const trustsForRedis = ({ hasPrivateCa, redisUrl }: Target): boolean =>
+  hasPrivateCa === true && redisUrl.startsWith("rediss:");
 
 /** One word for a POSIX shell. */
 export function shellWord(text: string): string {
@@ -47,19 +59,20 @@ function setAndGet({ isReadOnly }: Target): string {
   return lines(!isReadOnly && `await redis.set("${KEY}", "world");`, `console.log(await redis.get("${KEY}"));`);
 }
 
-function redisCli({ host, port, redisUrl, user, token }: Target): string {
+function redisCli({ host, port, redisUrl, user, token, hasPrivateCa }: Target): string {
   // A server name may not be an address.
   const serverName = /^[\d.]+$|:/.test(host) ? "" : ` --sni ${shellWord(host)}`;
-  const tls = redisUrl.startsWith("rediss:") ? ` --tls${serverName}` : "";
+  const tls = redisUrl.startsWith("rediss:") ? ` --tls${serverName}${hasPrivateCa ? ` --cacert ${CA_FILE}` : ""}` : "";
   const login = user === undefined ? "" : ` --user ${shellWord(user)}`;
   return `REDISCLI_AUTH=${shellWord(token)} \\\n  redis-cli -h ${shellWord(host)} -p ${port}${login}${tls}`;
 }
 
-function curl({ restUrl, token, isReadOnly, signing }: Target): string {
+function curl({ restUrl, token, isReadOnly, signing, hasPrivateCa }: Target): string {
+  const command = hasPrivateCa ? `curl --cacert ${CA_FILE}` : "curl";
   const paths = [...(isReadOnly ? [] : [`/set/${KEY}/world`]), `/get/${KEY}`];
   if (signing === undefined) {
     const header = shellWord(`Authorization: Bearer ${token}`);
-    return paths.map((path) => `curl ${shellWord(restUrl + path)} \\\n  -H ${header} -w '\\n'`).join("\n\n");
+    return paths.map((path) => `${command} ${shellWord(restUrl + path)} \\\n  -H ${header} -w '\\n'`).join("\n\n");
   }
   return lines(
     `key_id=${shellWord(literal(signing.keyId))}`,
@@ -73,7 +86,7 @@ function curl({ restUrl, token, isReadOnly, signing }: Target): string {
     `      authority ${shellWord(new URL(restUrl).host)} path "$1" query '?')`,
     `  signature=$(printf '%s\\n"@signature-params": %s' "$signature" "$input" |`,
     `    openssl dgst -sha256 -hmac "$key" -binary | openssl base64)`,
-    `  curl ${shellWord(restUrl)}"$1" -w '\\n' \\`,
+    `  ${command} ${shellWord(restUrl)}"$1" -w '\\n' \\`,
     `    -H "Signature-Input: sig=$input" -H "Signature: sig=:$signature:"`,
     "}",
     "",
@@ -84,6 +97,7 @@ function curl({ restUrl, token, isReadOnly, signing }: Target): string {
 function upstash(target: Target): string {
   const { restUrl, token, signing } = target;
   return lines(
+    target.hasPrivateCa === true && `// Run it with: ${NODE_WITH_CA} hello.mjs`,
     `import { Redis } from "@upstash/redis";`,
     signing !== undefined &&
       lines(
@@ -106,10 +120,12 @@ function upstash(target: Target): string {
 
 function ioredis(target: Target): string {
   return lines(
+    trustsForRedis(target) && IMPORT_READ,
     `import Redis from "ioredis";`,
     "",
     "const redis = new Redis(",
     `  ${literal(urlWithToken(target))},`,
+    trustsForRedis(target) && `  { tls: { ca: ${READ_CA} } },`,
     ");",
     "",
     setAndGet(target),
@@ -119,10 +135,12 @@ function ioredis(target: Target): string {
 
 function nodeRedis(target: Target): string {
   return lines(
+    trustsForRedis(target) && IMPORT_READ,
     `import { createClient } from "redis";`,
     "",
     "const redis = createClient({",
     `  url: ${literal(urlWithToken(target))},`,
+    trustsForRedis(target) && `  socket: { tls: true, ca: ${READ_CA} },`,
     "});",
     `redis.on("error", console.error);`,
     "await redis.connect();",
@@ -139,6 +157,7 @@ function redisPy(target: Target): string {
     "client = redis.Redis.from_url(",
     `    ${literal(urlWithToken(target))},`,
     "    decode_responses=True,",
+    trustsForRedis(target) && `    ssl_ca_certs="${CA_FILE}",`,
     ")",
     "",
     !target.isReadOnly && `client.set("${KEY}", "world")`,
@@ -146,13 +165,34 @@ function redisPy(target: Target): string {
   );
 }
 
+const JAVA_TRUST = `    static void trustPrivateCa() throws Exception {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        try (var in = new FileInputStream("${CA_FILE}")) {
+            for (var ca : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("ca" + store.size(), ca);
+            }
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        SSLContext.setDefault(context);
+    }
+`;
+
 function jedis(target: Target): string {
+  const trusts = trustsForRedis(target);
   return lines(
+    trusts && "import java.io.FileInputStream;",
     "import java.net.URI;",
+    trusts && "import java.security.KeyStore;\nimport java.security.cert.CertificateFactory;\nimport javax.net.ssl.*;",
     "import redis.clients.jedis.RedisClient;",
     "",
     "public class Hello {",
-    "    public static void main(String[] args) {",
+    trusts && JAVA_TRUST,
+    `    public static void main(String[] args)${trusts ? " throws Exception" : ""} {`,
+    trusts && "        trustPrivateCa();",
     `        URI uri = URI.create(${literal(urlWithToken(target))});`,
     "        try (RedisClient redis = RedisClient.create(uri)) {",
     !target.isReadOnly && `            redis.set("${KEY}", "world");`,

@@ -10,6 +10,7 @@ import { paths } from "../lib/paths";
 import { Button } from "../ui/Button";
 import { Badge, Table } from "../ui/layout";
 import { SurvivalBadge } from "../ui/SurvivalBadge";
+import { planName } from "./options";
 
 const READ_REGIONS_SHOWN = 3;
 const date = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
@@ -79,6 +80,7 @@ export function DatabaseTable({ databases, onOwner }: DatabaseTableProps): React
           <th>Name</th>
           <th>State</th>
           <th className="wide-only">Regions</th>
+          <th className="wide-only">Memory</th>
           <th className="wide-only">Plan</th>
           {onOwner && <th className="wide-only">Owner</th>}
           <th className="wide-only number">Created</th>
@@ -108,11 +110,12 @@ export function DatabaseTable({ databases, onOwner }: DatabaseTableProps): React
               <Regions database={database} />
             </td>
             <td className="wide-only">
-              {database.plan || "No plan"}
-              <div className="muted small">
-                Up to {formatBytes(database.db_memory_threshold)}
-                {database.dedicated && " · dedicated"}
-              </div>
+              {database.memory_used_bytes === undefined ? "–" : formatBytes(database.memory_used_bytes)}
+              <div className="muted small">of {formatBytes(database.db_memory_threshold)}</div>
+            </td>
+            <td className="wide-only">
+              {planName(database.plan) || "No plan"}
+              {database.dedicated && <div className="muted small">Dedicated</div>}
             </td>
             {onOwner && (
               <td className="wide-only databases-owner">

@@ -33,7 +33,7 @@ export const LIMITS: readonly Limit[] = [
   { field: "script_steps", label: "Steps per script", format: formatCount, unset: NODE_DEFAULT },
   {
     field: "time_per_minute_millis",
-    label: "Slow time per minute",
+    label: "Time for long commands, per minute",
     unit: SECONDS,
     format: formatDuration,
     zero: "No limit",

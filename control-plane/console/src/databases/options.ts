@@ -51,8 +51,18 @@ export function usePlansOf(region: string | undefined): UseQueryResult<Plan[]> {
   });
 }
 
+/** The built-in plans have Upstash's ids. Any other keeps the name that its operator chose. */
+export function planName(id: string): string {
+  const [, size, unit] = /^fixed_(\d+)(mb|gb)$/.exec(id) ?? [];
+  if (unit !== undefined) {
+    return `Fixed ${size} ${unit === "mb" ? "MiB" : "GiB"}`;
+  }
+  return id === "payg" ? "Pay as you go" : id === "free" ? "Free" : id;
+}
+
 export function planLabel({ name, limits }: Plan): string {
-  return limits.memory_bytes === undefined ? name : `${name} · ${formatBytes(limits.memory_bytes)}`;
+  const size = limits.memory_bytes === undefined ? "" : formatBytes(limits.memory_bytes);
+  return planName(name).endsWith(size) ? planName(name) : `${planName(name)} · ${size}`;
 }
 
 /** The API answers with the aliases that it was given, and several may stand for one region. */
@@ -99,7 +109,7 @@ export function survivalRefusal(
   if (regions.length <= VOTING_READ_REGIONS) {
     return `Needs 3 regions; the cluster has ${regions.length}`;
   }
-  return plan?.survive_max === "node" && !isOperator ? `Not included in the plan ${plan.name}` : undefined;
+  return plan?.survive_max === "node" && !isOperator ? `Not included in the plan ${planName(plan.name)}` : undefined;
 }
 
 /** Why a database cannot have this name, if it cannot. */

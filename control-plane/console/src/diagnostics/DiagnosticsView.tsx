@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Flame, Radio, ScrollText, Timer, Users } from "lucide-react";
+import { ChartPie, Flame, Radio, ScrollText, Timer, Users } from "lucide-react";
 import type { ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useDatabase } from "../api/database";
@@ -8,6 +8,7 @@ import { Sections } from "../ui/Sections";
 import { Clients } from "./Clients";
 import "./diagnostics.css";
 import { HotKeys } from "./HotKeys";
+import { Memory } from "./Memory";
 import { Monitor } from "./Monitor";
 import { PubSub } from "./PubSub";
 import { SlowLog } from "./SlowLog";
@@ -17,6 +18,7 @@ const VIEWS = [
   { name: "monitor", label: "Monitor", icon: ScrollText, component: Monitor },
   { name: "clients", label: "Clients", icon: Users, component: Clients },
   { name: "hotkeys", label: "Hot keys", icon: Flame, component: HotKeys },
+  { name: "memory", label: "Memory", icon: ChartPie, component: Memory },
   { name: "pubsub", label: "Pub/sub", icon: Radio, component: PubSub },
 ];
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMutation } from "@tanstack/react-query";
 import { Braces, Play, Square } from "lucide-react";
-import { useRef, useState, type KeyboardEvent, type ReactNode } from "react";
+import { lazy, Suspense, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useDatabase } from "../api/database";
 import { Button } from "../ui/Button";
 import { TextField } from "../ui/fields";
@@ -13,6 +13,8 @@ import { bodyOf, isSubscription, variablesError } from "./documents";
 import { FieldList } from "./FieldList";
 import { ResultView, SubscriptionView } from "./results";
 import "./graphql.css";
+
+const QueryEditor = lazy(() => import("./QueryEditor"));
 
 interface Draft {
   query: string;
@@ -32,7 +34,7 @@ function QueryPage({ databaseId }: { databaseId: string }): ReactNode {
   const [draft, setDraft] = useState(() => stored.read() ?? EXAMPLE);
   const [subscription, setSubscription] = useState<Uint8Array>();
   const run = useMutation({ mutationFn: (body: Uint8Array) => execute(databaseId, body) });
-  const editor = useRef<HTMLDivElement>(null);
+  const [choices, setChoices] = useState(0);
   const invalidVariables = variablesError(draft.variables);
 
   const edit = (change: Partial<Draft>): void => {
@@ -78,8 +80,15 @@ function QueryPage({ databaseId }: { databaseId: string }): ReactNode {
     <div className="stack">
       <div className="grid graphql-panes">
         <Card title="Request" actions={action}>
-          <div ref={editor} className="stack" onKeyDownCapture={onKeyDown}>
-            <TextField label="Query" isMono rows={10} value={draft.query} onChange={(query) => edit({ query })} />
+          <div className="stack" onKeyDownCapture={onKeyDown}>
+            <Suspense fallback={<Loading label="Loading the editor" />}>
+              <QueryEditor
+                key={choices}
+                value={draft.query}
+                startsFocused={choices > 0}
+                onChange={(query) => edit({ query })}
+              />
+            </Suspense>
             <TextField
               label="Variables"
               isMono
@@ -106,7 +115,7 @@ function QueryPage({ databaseId }: { databaseId: string }): ReactNode {
       <FieldList
         onChoose={(query) => {
           edit({ query });
-          editor.current?.querySelector("textarea")?.focus();
+          setChoices(choices + 1);
         }}
       />
     </div>

@@ -14,6 +14,7 @@ import { KeyListPane } from "./KeyListPane";
 import { KeyPane } from "./KeyPane";
 import "./keys.css";
 import { NewKeyDialog } from "./NewKeyDialog";
+import { Numbered } from "../ui/Numbered";
 import type { BranchRow } from "./tree";
 import { useKeyBrowser } from "./useKeyBrowser";
 import { useSelectedKey } from "./useSelectedKey";
@@ -39,8 +40,8 @@ function NothingSelected({ isMalformed }: { isMalformed: boolean }): ReactNode {
   );
 }
 
-/** The tab "Data": the keys on the left, and the selected one on the right. */
-export default function DataView(): ReactNode {
+/** The keys on the left, and the selected one on the right. */
+function Panes(): ReactNode {
   const id = useDatabase().database_id;
   const { canWriteData } = useCaller();
   const client = useQueryClient();
@@ -149,5 +150,14 @@ export default function DataView(): ReactNode {
         />
       )}
     </div>
+  );
+}
+
+/** The tab "Data". */
+export default function DataView(): ReactNode {
+  return (
+    <Numbered>
+      <Panes />
+    </Numbered>
   );
 }

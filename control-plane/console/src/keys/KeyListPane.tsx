@@ -13,11 +13,13 @@ import { ONE_STEP, type ScanState } from "./KeyScan";
 import { KeyTree } from "./KeyTree";
 import { KEY_TYPES } from "./keyTypes";
 import { NoKeys } from "./NoKeys";
+import { NumberSelect } from "../ui/Numbered";
 import { ScanFooter } from "./ScanFooter";
 import { listRows, revealing, treeRows, type Expansion, type Row } from "./tree";
 import { TypeBadge } from "./TypeBadge";
 import type { KeyBrowser } from "./useKeyBrowser";
 
+const VISIBLE_ROWS = 10;
 const TYPE_OPTIONS = [{ value: "all", label: "All types" }, ...KEY_TYPES] as const;
 
 interface KeyListPaneProps {
@@ -88,6 +90,9 @@ export function KeyListPane({ browser, selected, onOpen, onCreate, onDelete }: K
     [isFlat, state.keys, expansion],
   );
   const isDenied = state.status === "denied";
+  const exactName = exact && toLatin1(exact.name);
+  // In a long list it may be out of sight.
+  const isExactListed = rows.slice(0, VISIBLE_ROWS).some((row) => row.kind === "key" && row.name === exactName);
 
   function setFilter(text: string): void {
     browser.setText(text);
@@ -106,16 +111,19 @@ export function KeyListPane({ browser, selected, onOpen, onCreate, onDelete }: K
   return (
     <section className="card keys-pane keys-list" aria-label="Key list">
       <div className="keys-toolbar">
-        <div className="keys-filter" ref={filterField}>
-          <Search aria-hidden />
-          <TextField
-            label="Filter keys"
-            isLabelHidden
-            placeholder={isDenied ? "Exact name of a key" : "Name, or a pattern like user:*"}
-            value={browser.text}
-            onChange={browser.setText}
-          />
-          {browser.text !== "" && <IconButton icon={X} label="Clear the filter" onPress={() => setFilter("")} />}
+        <div className="keys-tools">
+          <NumberSelect />
+          <div className="keys-filter grow" ref={filterField}>
+            <Search aria-hidden />
+            <TextField
+              label="Filter keys"
+              isLabelHidden
+              placeholder={isDenied ? "Exact name of a key" : "Name, or user:*"}
+              value={browser.text}
+              onChange={browser.setText}
+            />
+            {browser.text !== "" && <IconButton icon={X} label="Clear the filter" onPress={() => setFilter("")} />}
+          </div>
         </div>
         {!isDenied && (
           <div className="keys-tools">
@@ -149,7 +157,7 @@ export function KeyListPane({ browser, selected, onOpen, onCreate, onDelete }: K
           </div>
         )}
       </div>
-      {exact && (browser.type === "all" || browser.type === exact.type) && (
+      {exact && !isExactListed && (browser.type === "all" || browser.type === exact.type) && (
         <AriaButton className="keys-exact" onPress={() => onOpen(toLatin1(exact.name))}>
           <TypeBadge type={exact.type} />{" "}
           <span className="grow truncate">

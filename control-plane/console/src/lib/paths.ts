@@ -8,6 +8,7 @@ export type DatabaseTab =
 export const paths = {
   databases: "/databases",
   cluster: "/cluster",
+  account: "/account",
   database: (id: string, tab: DatabaseTab = "connect"): string => `/databases/${encodeURIComponent(id)}/${tab}`,
   /** The prefix `k` gives the empty key an address too. */
   key: (id: string, key: Bytes): string => `${paths.database(id, "data")}/k${toBase64Url(key)}`,

@@ -9,7 +9,8 @@ import { issuedTokens } from "../api/secrets";
 import { useSession } from "../api/session";
 import { CodeBlock } from "../connect/CodeBlock";
 import "../connect/connect.css";
-import { shellWord } from "../connect/snippets";
+import { CaNotice, usePrivateCa } from "../connect/privateCa";
+import { NODE_WITH_CA, shellWord } from "../connect/snippets";
 import { fromText, toBase64 } from "../lib/bytes";
 import { MASK } from "../ui/copy";
 import { Segmented } from "../ui/fields";
@@ -79,6 +80,10 @@ export function ConnectCard(): ReactNode {
   });
   const [name, setName] = useState(SNIPPETS[0].name);
   const snippet = SNIPPETS.find((each) => each.name === name) ?? SNIPPETS[0];
+  const code =
+    usePrivateCa() === undefined
+      ? snippet.code
+      : `// Run it with: ${NODE_WITH_CA} --env-file=.env FILE\n${snippet.code}`;
   const dotEnv = (show: (secret: string) => string): string =>
     [
       `QSTASH_URL=${shellWord(url)}`,
@@ -120,7 +125,8 @@ export function ConnectCard(): ReactNode {
         value={name}
         onChange={setName}
       />
-      <CodeBlock title={snippet.place} what="the snippet" code={snippet.code} masked={snippet.code} />
+      <CaNotice />
+      <CodeBlock title={snippet.place} what="the snippet" code={code} masked={code} />
     </Card>
   );
 }

@@ -4,7 +4,7 @@ import { useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useDatabase } from "../api/database";
 import { describeLimit, LIMITS, limitText, parseLimit, type Limit } from "../databases/limits";
-import { planLabel, plansQuery, usePlansOf } from "../databases/options";
+import { planLabel, planName, plansQuery, usePlansOf } from "../databases/options";
 import { PlanLimits } from "../databases/PlanLimits";
 import { Button } from "../ui/Button";
 import { FormDialog } from "../ui/dialogs";
@@ -22,14 +22,21 @@ export function PlanCard(): ReactNode {
   );
   const chosen = plans.data?.find(({ name }) => name === form.values.plan);
   return (
-    <SettingsCard title="Plan" description="A named set of limits." form={form} facts={[["Plan", current || "None"]]}>
+    <SettingsCard
+      title="Plan"
+      description="A named set of limits."
+      form={form}
+      facts={[["Plan", planName(current) || "None"]]}
+    >
       <QueryView query={plans} what="the plans">
         {(all) => (
           <Select
             label="Plan"
             isLabelHidden
             options={[
-              ...(all.some(({ name }) => name === current) ? [] : [{ value: current, label: current || "No plan" }]),
+              ...(all.some(({ name }) => name === current)
+                ? []
+                : [{ value: current, label: planName(current) || "No plan" }]),
               ...all.map((plan) => ({ value: plan.name, label: planLabel(plan) })),
             ]}
             value={form.values.plan}
@@ -128,7 +135,7 @@ export function LimitsCard(): ReactNode {
       </SettingsCard>
       {isResetting && plan && (
         <FormDialog
-          title={`Reset the limits to the plan ${plan.name}?`}
+          title={`Reset the limits to the plan ${planName(plan.name)}?`}
           submitLabel="Reset"
           onSubmit={() => updateDatabase(database.database_id, { plan: plan.name }, client).then(form.discard)}
           onClose={() => setResetting(false)}

@@ -5,6 +5,7 @@ import { Button } from "../ui/Button";
 import { Facts, type Fact } from "../ui/Facts";
 import { Card } from "../ui/layout";
 import { ChangeError } from "../ui/states";
+import { useUnsavedWarning } from "../ui/unsaved";
 import { useLockReason } from "./lock";
 import type { FormState } from "./useSettingsForm";
 
@@ -20,6 +21,7 @@ interface SettingsCardProps {
 
 /** Settings that are saved together. */
 export function SettingsCard({ title, description, facts, form, actions, children }: SettingsCardProps): ReactNode {
+  useUnsavedWarning(form.isDirty);
   if (useLockReason() !== undefined) {
     return (
       <Card title={title} description={description}>

@@ -7,6 +7,7 @@ import { issuedTokens, secretsQuery } from "../api/secrets";
 import { useSession } from "../api/session";
 import { CodeBlock } from "../connect/CodeBlock";
 import "../connect/connect.css";
+import { CaNotice, usePrivateCa } from "../connect/privateCa";
 import { shellWord } from "../connect/snippets";
 import { MASK } from "../ui/copy";
 import { Segmented } from "../ui/fields";
@@ -30,6 +31,7 @@ export function ConnectCard({ title, topic }: { title: string; topic: string }):
   const target: Target = {
     bootstrap: database.kafka_endpoints.length > 0 ? database.kafka_endpoints.join(",") : undefined,
     hasTls: database.kafka_tls,
+    hasPrivateCa: usePrivateCa() !== undefined,
     restUrl: database.rest_url,
     topic,
     isReadOnly: caller.read_only,
@@ -71,6 +73,7 @@ export function ConnectCard({ title, topic }: { title: string; topic: string }):
         value={snippet.name}
         onChange={setName}
       />
+      <CaNotice />
       <CodeBlock title={snippet.place} what="the snippet" code={code} masked={code} />
     </Card>
   );

@@ -43,7 +43,7 @@ interface Shown {
   partitions?: number;
 }
 
-function RecordTable({
+export function RecordTable({
   records,
   onOpen,
 }: {

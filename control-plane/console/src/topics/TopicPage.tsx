@@ -15,6 +15,7 @@ import { ConnectCard } from "./ConnectCard";
 import { LongTable } from "./LongTable";
 import { MessageBrowser } from "./MessageBrowser";
 import { ProduceDialog } from "./ProduceDialog";
+import { SearchView } from "./SearchView";
 import { ConfigureDialog, DeleteTopicDialog } from "./TopicDialogs";
 import { retentionOf } from "./TopicList";
 import { useTopicsQuery } from "./TopicsClient";
@@ -22,6 +23,7 @@ import type { Partition, Topic } from "./types";
 
 const VIEWS = [
   { value: "messages", label: "Messages" },
+  { value: "search", label: "Search" },
   { value: "partitions", label: "Partitions" },
   { value: "connect", label: "Snippets" },
 ] as const;
@@ -115,6 +117,7 @@ function Details({ topic }: { topic: Topic }): ReactNode {
       </Card>
       <Segmented label="View" options={VIEWS} value={view} onChange={setView} />
       {view === "messages" && <MessageBrowser topic={topic} />}
+      {view === "search" && <SearchView topic={name} />}
       {view === "partitions" && <Partitions name={name} />}
       {view === "connect" && <ConnectCard title="Connect a client" topic={name} />}
     </>

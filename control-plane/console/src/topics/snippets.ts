@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { shellWord } from "../connect/snippets";
+import { CA_FILE, IMPORT_READ, NODE_WITH_CA, READ_CA, shellWord } from "../connect/snippets";
 
 /** What a snippet connects to. The user name and the password are in the environment. */
 export interface Target {
   /** Addresses separated by commas. Absent if the node knows no broker. */
   bootstrap?: string;
   hasTls: boolean;
+  hasPrivateCa?: boolean;
   restUrl: string;
   topic: string;
   isReadOnly: boolean;
@@ -43,6 +44,7 @@ function kcat(target: Target): string {
     "k() {",
     `  kcat -b "$KAFKA_BOOTSTRAP_SERVERS" \\`,
     `    -X security.protocol=${protocolOf(target)} -X sasl.mechanism=PLAIN \\`,
+    target.hasPrivateCa === true && `    -X ssl.ca.location=${CA_FILE} \\`,
     `    -X sasl.username="$UPSTASH_KAFKA_REST_USERNAME" \\`,
     `    -X sasl.password="$UPSTASH_KAFKA_REST_PASSWORD" "$@"`,
     "}",
@@ -51,14 +53,15 @@ function kcat(target: Target): string {
   );
 }
 
-function kafkajs({ hasTls, topic, isReadOnly }: Target): string {
+function kafkajs({ hasTls, hasPrivateCa = false, topic, isReadOnly }: Target): string {
   return lines(
+    hasPrivateCa && IMPORT_READ,
     `import { Kafka } from "kafkajs";`,
     "",
     `const topic = ${literal(topic)};`,
     "const kafka = new Kafka({",
     `  brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(","),`,
-    hasTls && "  ssl: true,",
+    hasTls && `  ssl: ${hasPrivateCa ? `{ ca: ${READ_CA} }` : "true"},`,
     "  sasl: {",
     `    mechanism: "plain",`,
     "    username: process.env.UPSTASH_KAFKA_REST_USERNAME,",
@@ -94,6 +97,8 @@ function java(target: Target): string {
     "    Map<String, Object> config = Map.of(",
     `        "bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP_SERVERS"),`,
     `        "security.protocol", "${protocolOf(target)}",`,
+    target.hasPrivateCa === true &&
+      `        "ssl.truststore.type", "PEM",\n        "ssl.truststore.location", "${CA_FILE}",`,
     `        "sasl.mechanism", "PLAIN",`,
     `        "sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required"`,
     `            + " username='" + System.getenv("UPSTASH_KAFKA_REST_USERNAME") + "'"`,
@@ -113,8 +118,9 @@ function java(target: Target): string {
   );
 }
 
-function upstash({ topic, isReadOnly }: Target): string {
+function upstash({ topic, isReadOnly, hasPrivateCa = false }: Target): string {
   return lines(
+    hasPrivateCa && `// Run it with: ${NODE_WITH_CA} --env-file=.env hello.mjs`,
     `import { Kafka } from "@upstash/kafka";`,
     "",
     "const kafka = new Kafka({",

@@ -35,7 +35,7 @@ export function Card({ title, description, actions, isFlush, children }: CardPro
       {title && (
         <div className="card-header heading">
           <div>
-            <h2>{title}</h2>
+            <h2 className="wrap">{title}</h2>
             {description && <p className="muted">{description}</p>}
           </div>
           {actions && <div className="row">{actions}</div>}

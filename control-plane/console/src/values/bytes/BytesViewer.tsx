@@ -9,6 +9,8 @@ import { Segmented, type Option } from "../../ui/fields";
 import { JsonCode } from "../common/JsonCode";
 import { jsonProblem } from "../common/jsonSyntax";
 import { JumpField } from "../common/PagedTable";
+import { Decoded } from "./Decoded";
+import { isGzip, isMessagePack } from "./decoders";
 import { toEscapedLines } from "./draft";
 import { hexDump, PAGE_BYTES, pageCount, type BytesPage } from "./pages";
 
@@ -39,6 +41,14 @@ function inspect({ bytes, total }: BytesPage): { text?: string; isJson: boolean;
   return { text, isJson, preferred: isJson ? "json" : "text" };
 }
 
+/** The encoding that a binary value seems to have. Only one that fits on a page can be decoded. */
+function encodingOf({ bytes, total }: BytesPage): string | undefined {
+  if (bytes.length < total) {
+    return undefined;
+  }
+  return isGzip(bytes) ? "gzip" : isMessagePack(bytes) ? "MessagePack" : undefined;
+}
+
 function HexDump({ page }: { page: BytesPage }): ReactNode {
   const { offsets, hex, ascii } = useMemo(() => hexDump(page), [page]);
   return (
@@ -53,8 +63,12 @@ function HexDump({ page }: { page: BytesPage }): ReactNode {
 /** One page of a string as text, formatted JSON or hex, with a toolbar and a footer. */
 export function BytesViewer({ page, onPage, actions, children }: BytesViewerProps): ReactNode {
   const { text, isJson, preferred } = useMemo(() => inspect(page), [page]);
-  const [chosen, setChosen] = useState<Format>();
-  const formats = FORMATS.filter(({ value }) => value !== "json" || isJson);
+  const [chosen, setChosen] = useState<Format | "decoded">();
+  const encoding = text === undefined ? encodingOf(page) : undefined;
+  const formats: Option<Format | "decoded">[] = [
+    ...FORMATS.filter(({ value }) => value !== "json" || isJson),
+    ...(encoding === undefined ? [] : [{ value: "decoded" as const, label: encoding }]),
+  ];
   const format = formats.find(({ value }) => value === chosen)?.value ?? preferred;
   const index = Math.floor(page.start / PAGE_BYTES);
   const count = pageCount(page.total);
@@ -62,6 +76,9 @@ export function BytesViewer({ page, onPage, actions, children }: BytesViewerProp
   function content(): ReactNode {
     if (page.total === 0) {
       return <p className="value-code muted">The string is empty.</p>;
+    }
+    if (format === "decoded") {
+      return <Decoded bytes={page.bytes} />;
     }
     if (format === "hex") {
       return <HexDump page={page} />;
@@ -76,7 +93,7 @@ export function BytesViewer({ page, onPage, actions, children }: BytesViewerProp
         <Segmented label="Format" options={formats} value={format} onChange={setChosen} />
         <div className="value-toolbar-end">
           {text !== undefined && <CopyButton text={text} what={count === 1 ? "the value" : "this page"} />}
-          {actions(format)}
+          {actions(format === "decoded" ? "hex" : format)}
         </div>
       </div>
       {children}

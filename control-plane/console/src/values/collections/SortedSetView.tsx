@@ -2,7 +2,7 @@
 import { useState, type ReactNode } from "react";
 import { useDebounced } from "../../lib/useDebounced";
 import { BytesText } from "../../ui/BytesText";
-import { Segmented, TextField, type Option } from "../../ui/fields";
+import { Checkbox, Segmented, TextField, type Option } from "../../ui/fields";
 import { FilterField } from "../../ui/FilterField";
 import { bytesOf, draftOf, EMPTY_DRAFT } from "../bytes/draft";
 import { DraftField } from "../bytes/DraftField";
@@ -24,6 +24,7 @@ import {
   type Order,
   type Scored,
 } from "./sortedSet";
+import { positionOf } from "./geo";
 
 const ORDERS: Option<Order>[] = [
   { value: "ascending", label: "Lowest" },
@@ -35,6 +36,16 @@ const RANK_COLUMN: Column<Scored> = { title: "Rank", className: "value-index", c
 const COLUMNS: Column<Scored>[] = [
   { title: "Member", cell: ({ member }) => <ElementCell title="Member" element={member} /> },
   { title: "Score", className: "value-score", cell: ({ score }) => <code className="json-number">{score}</code> },
+];
+
+function Position({ score }: { score: string }): ReactNode {
+  const position = positionOf(score);
+  return position ? <code>{`${position.longitude.toFixed(6)}, ${position.latitude.toFixed(6)}`}</code> : "–";
+}
+
+const GEO_COLUMNS: Column<Scored>[] = [
+  ...COLUMNS.slice(0, 1),
+  { title: "Longitude, latitude", className: "value-score", cell: ({ score }) => <Position score={score} /> },
 ];
 
 function ScoreField(props: { value: string; onChange: (value: string) => void; autoFocus?: boolean }): ReactNode {
@@ -91,6 +102,8 @@ export function SortedSetView(): ReactNode {
   const { target } = useValue();
   const [typed, setTyped] = useState("");
   const [order, setOrder] = useState<Order>("ascending");
+  const [isGeo, setGeo] = useState(false);
+  const columns = isGeo ? GEO_COLUMNS : COLUMNS;
   const filter = useDebounced(typed);
   const isFiltered = filter !== "";
   const actions = (row: Scored): ReactNode =>
@@ -114,6 +127,7 @@ export function SortedSetView(): ReactNode {
         ) : (
           <Segmented label="Order" options={ORDERS} value={order} onChange={setOrder} />
         )}
+        <Checkbox label="Coordinates" isSelected={isGeo} onChange={setGeo} />
         <AddButton label="Add member" dialog={<AddDialog />} />
       </div>
       <PagedTable
@@ -124,7 +138,7 @@ export function SortedSetView(): ReactNode {
         load={(position, signal) =>
           isFiltered ? readMatches(target, filter, position, signal) : readRanks(target, order, position, signal)
         }
-        columns={isFiltered ? COLUMNS : [RANK_COLUMN, ...COLUMNS]}
+        columns={isFiltered ? columns : [RANK_COLUMN, ...columns]}
         actions={actions}
       />
     </>
