@@ -46,6 +46,7 @@ nav:
       - docs/guides/kafka.md
       - docs/guides/edge.md
       - docs/guides/console.md
+      - docs/guides/sign-in.md
       - docs/guides/databases.md
       - docs/guides/survival.md
       - docs/guides/cold-values.md
