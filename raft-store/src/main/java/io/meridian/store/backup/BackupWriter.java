@@ -193,8 +193,11 @@ final class BackupWriter {
 
     private static Map<String, SleeperFile> reusableFrom(SharedFiles<SleeperFile> shared, Backup.Names base)
             throws IOException {
+        if (!shared.hasCurrentKey(base.sleepers())) {
+            return Map.of();
+        }
         Set<String> present = shared.names().stream().map(shared::pathOf).collect(Collectors.toSet());
-        return shared.readListToReuse(base.sleepers()).stream()
+        return shared.readList(base.sleepers()).stream()
                 .filter(file -> !file.isLost() && present.containsAll(file.parts(base.incarnation())))
                 .collect(Collectors.toMap(SleeperFile::name, file -> file));
     }

@@ -55,6 +55,7 @@ public final class GroupBackups {
     private volatile boolean hasOtherDatabases;
     private volatile long lastBackupIndex;
     private volatile @Nullable LeaderWork leaderWork;
+    private volatile Optional<String> missingKey = Optional.empty();
 
     /** Finds removed groups. This group deletes their old backups, because they have no leader to do so. */
     public interface Removed {
@@ -101,6 +102,11 @@ public final class GroupBackups {
         return now == null ? List.of() : now.errors(nowNanos);
     }
 
+    /** Why the last backup could delete no expired one, if that was for lack of a key. */
+    public Optional<String> missingKey() {
+        return missingKey;
+    }
+
     private void recordLast(Backup backup) {
         succeededMillis.set(backup.millis());
         lastBackupIndex = backup.position().index();
@@ -130,7 +136,11 @@ public final class GroupBackups {
         progressListener.report("deleting expired backups", 0, 0);
         try {
             Retention.enforce(files, backup, policy, removed);
+            missingKey = Optional.empty();
         } catch (IOException failed) {
+            if (failed instanceof UnusableException unusable && unusable.lacksKey()) {
+                missingKey = Optional.of(String.valueOf(unusable.getMessage()));
+            }
             LOG.warn("old backups stay in {} until after the next one: {}", files, FileErrors.text(failed));
         }
         return backup;

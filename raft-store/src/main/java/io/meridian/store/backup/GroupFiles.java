@@ -106,12 +106,10 @@ public final class GroupFiles {
         return Bytes.of(file, HEAD_BYTES, length);
     }
 
-    /** Throws {@link UnusableException} if the file is missing, or not encrypted as a new one would be. */
-    void requireCurrentKey(String name) throws IOException {
+    /** Whether a file is encrypted as a new one would be; throws {@link UnusableException} if it is missing. */
+    boolean hasCurrentKey(String name) throws IOException {
         try {
-            if (!target.hasCurrentKey(folder + name)) {
-                throw new UnusableException(folder + name + " is not encrypted with the current key");
-            }
+            return target.hasCurrentKey(folder + name);
         } catch (NoSuchFileException _) {
             throw new UnusableException(folder + name + " is missing");
         }

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** One listing of a group's files in a backup target: backups, archives and leftovers. */
 public final class Inventory {
@@ -37,7 +37,8 @@ public final class Inventory {
     private final Set<Long> withPieces = new HashSet<>();
     // By file name: when writing it started.
     private final Map<String, Long> leftovers = new HashMap<>();
-    private @Nullable UnusableException missingKey;
+    // By incarnation: one of the backups whose key this node lacks.
+    private final Map<Long, UnusableException> missingKeys = new TreeMap<>();
 
     /**
      * A backup, and how far the archive continues from it.
@@ -168,7 +169,7 @@ public final class Inventory {
             } catch (UnusableException unusable) {
                 damaged.put(names.id(), String.valueOf(unusable.getMessage()));
                 if (unusable.lacksKey()) {
-                    missingKey = unusable;
+                    missingKeys.put(names.incarnation(), unusable);
                 }
             }
         }
@@ -217,11 +218,12 @@ public final class Inventory {
         return backups.stream().map(this::coverageOf).toList();
     }
 
-    /** Throws if a backup is unusable only because this node lacks its key. */
-    void requireKeys() throws UnusableException {
-        if (missingKey != null) {
-            throw missingKey;
-        }
+    /** The error of a backup that is unusable only because this node lacks its key. */
+    Optional<UnusableException> missingKey(LongPredicate ofIncarnation) {
+        return missingKeys.entrySet().stream()
+                .filter(entry -> ofIncarnation.test(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     /** What is wrong with the other backups, by id. */

@@ -186,6 +186,14 @@ public final class Recovery {
                 .orElseThrow(() -> new UnusableException(
                         "there is no " + goal.wanted() + " in " + files + earliest(found, goal) + damageIn(found)));
         Backup backup = reach.backup();
+        Optional<UnusableException> unreadable = found.missingKey(other -> other != backup.incarnation());
+        if (unreadable.isPresent()
+                && goal.incarnations().isEmpty()
+                && goal.backup().isEmpty()) {
+            throw UnusableException.ofMissingKey(
+                    files + " has backups of another incarnation, which may be the right one. "
+                            + unreadable.get().getMessage() + ". Or choose with --incarnation");
+        }
         if (goal.isNewest() && reach.isBeforeGap()) {
             throw new UnusableException(found.archive(backup.incarnation())
                             .lostEndAfter(reach.end())
@@ -193,7 +201,7 @@ public final class Recovery {
                             .orElse(
                                     "the group continued after a gap in the archive. The last state before the gap, of ")
                     + Instant.ofEpochMilli(reach.untilMillis()) + ", must be named: --backup " + backup.id()
-                    + " --index " + reach.end().index());
+                    + " --index " + reach.end().index() + damageIn(found));
         }
         return load(
                 files,

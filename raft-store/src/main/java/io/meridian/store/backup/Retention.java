@@ -55,7 +55,10 @@ final class Retention {
     private static void prune(GroupFiles files, Inventory found, long lastIncarnation, long horizon, long nowMillis)
             throws IOException {
         // Such a backup would count as a leftover, although it may be the last copy of another incarnation.
-        found.requireKeys();
+        Optional<UnusableException> missingKey = found.missingKey(_ -> true);
+        if (missingKey.isPresent()) {
+            throw missingKey.get();
+        }
         for (long incarnation : found.incarnations()) {
             if (incarnation == lastIncarnation) {
                 // Restoring the start of the retention period needs a backup from before it.

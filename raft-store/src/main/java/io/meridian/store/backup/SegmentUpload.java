@@ -54,6 +54,9 @@ public final class SegmentUpload {
     private Map<SegmentName, StoredSegment> reusable = Map.of();
     // The earlier backups' copies that continue after a hole, by segment and list.
     private final Map<SegmentName, Map<String, StoredSegment>> withHoles = new HashMap<>();
+    // The segments of which an earlier key encrypts a copy, and those among them that reuse it.
+    private final Set<SegmentName> withOtherKey = new HashSet<>();
+    private final Set<SegmentName> rescued = new HashSet<>();
     private long sentBytes;
     private long totalBytes;
 
@@ -85,6 +88,16 @@ public final class SegmentUpload {
         if (wanted.isEmpty()) {
             return new Result(0, LostSegments.NONE);
         }
+        Result result = store(list, wanted);
+        // The last copy of a record matters more than retiring a key.
+        result.lost().all().stream()
+                .map(lost -> new SegmentName(lost.database(), lost.segment().id()))
+                .filter(withOtherKey::contains)
+                .forEach(rescued::add);
+        return rescued.isEmpty() ? result : store(list, wanted);
+    }
+
+    private Result store(String list, Map<SegmentName, Segment> wanted) throws IOException {
         progressListener.report("comparing segments", 0, 0);
         Map<SegmentName, StoredSegment> listed = new LinkedHashMap<>();
         claim(list, wanted).forEach(stored -> listed.put(stored.name(), stored));
@@ -265,7 +278,14 @@ public final class SegmentUpload {
 
     private List<StoredSegment> readIfUsable(String list) throws IOException {
         try {
-            return shared.readListToReuse(list);
+            List<StoredSegment> all = shared.readList(list);
+            if (shared.hasCurrentKey(list)) {
+                return all;
+            }
+            all.forEach(stored -> withOtherKey.add(stored.name()));
+            return all.stream()
+                    .filter(stored -> rescued.contains(stored.name()))
+                    .toList();
         } catch (UnusableException unusable) {
             LOG.info("the segments of an earlier backup are not reused: {}", unusable.getMessage());
             return List.of();

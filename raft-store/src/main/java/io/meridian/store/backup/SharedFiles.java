@@ -80,12 +80,11 @@ public final class SharedFiles<E> {
     }
 
     /**
-     * Reads a list whose uploads a new backup may reuse. They are encrypted like the list, so after a key rotation all
+     * Whether a new backup may reuse a list's uploads. They are encrypted like the list, so after a key rotation all
      * are uploaded again, and no new backup needs the old key.
      */
-    List<E> readListToReuse(String name) throws IOException {
-        files.requireCurrentKey(name);
-        return readList(name);
+    boolean hasCurrentKey(String list) throws IOException {
+        return files.hasCurrentKey(list);
     }
 
     /** Stores a list that names only the backup's own uploads, and those that it has claimed before. */

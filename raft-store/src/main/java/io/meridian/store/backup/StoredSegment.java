@@ -74,6 +74,9 @@ public record StoredSegment(int database, List<Upload> uploads) {
                 }
                 return content;
             } catch (UnusableException unusable) {
+                if (unusable.lacksKey()) {
+                    throw unusable;
+                }
                 throw new UnusableException(unusable.getMessage()
                         + ". It holds records of a topic, and later backups reuse it until it is deleted");
             }
@@ -204,7 +207,10 @@ public record StoredSegment(int database, List<Upload> uploads) {
         for (Piece piece : pieces()) {
             try {
                 var _ = piece.read(shared);
-            } catch (UnusableException _) {
+            } catch (UnusableException unusable) {
+                if (unusable.lacksKey()) {
+                    throw unusable;
+                }
                 shared.delete(piece.name);
             }
         }

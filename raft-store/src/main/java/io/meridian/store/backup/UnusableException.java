@@ -18,7 +18,7 @@ public final class UnusableException extends IOException {
         this.lacksKey = lacksKey;
     }
 
-    /** For a file that may be intact, but is encrypted with a key that this node does not have. */
+    /** For a file that may be intact, but is not encrypted with any of this node's keys. */
     public static UnusableException ofMissingKey(String message) {
         return new UnusableException(message, true);
     }

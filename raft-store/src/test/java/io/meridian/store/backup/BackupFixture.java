@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,14 @@ abstract class BackupFixture {
 
         // Files that contain this in their names are encrypted with a key that the node lacks.
         String ofMissingKey = "no file";
+
+        // The files that were written before a key rotation.
+        final Set<String> ofOldKey = new HashSet<>();
+
+        @Override
+        public boolean hasCurrentKey(String name) {
+            return !ofOldKey.contains(name);
+        }
 
         private Target real() {
             return new FolderTarget(folder, 0);

@@ -35,6 +35,15 @@ final class IncarnationsTest extends BackupFixture {
     }
 
     @Test
+    void aRestoreDoesNotOverlookAnIncarnationWhoseKeyIsMissing() throws IOException {
+        var _ = backUpBoth(new Origin(0, 1), new Origin(0, 2));
+        target.ofMissingKey = GroupFiles.folderOf(1);
+
+        refuses(RestorePoint.NEWEST, "needs another key");
+        recovers(RestorePoint.NEWEST.in(Set.of(2L)), second, second.appliedIndex());
+    }
+
+    @Test
     void theClustersIdChoosesAmongGroupsThatWereAddedLater() throws IOException {
         var _ = backUpBoth(new Origin(3, 71), new Origin(5, 72));
 

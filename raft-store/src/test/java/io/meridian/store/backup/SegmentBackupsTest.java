@@ -217,6 +217,22 @@ final class SegmentBackupsTest extends BackupFixture {
     }
 
     @Test
+    void aKeyRotationSendsTheSegmentsAgainButKeepsOneThatOnlyABackupHas() throws IOException {
+        produce(history, 0, 100);
+        String lost = history.segmentFiles().keySet().iterator().next();
+        produce(history, 1, 100);
+        var _ = backUp(history);
+        target.ofOldKey.addAll(target.list(""));
+        history.lostSegments.add(SegmentName.parse(lost).orElseThrow().id());
+
+        Backup rotated = backUp(history);
+
+        assertThat(rotated.lostSegments().all()).isEmpty();
+        assertThat(named(PIECES)).hasSize(3);
+        assertRestores(RestorePoint.ofBackup(rotated.id()), history.segmentFiles());
+    }
+
+    @Test
     void aPartlyLostSegmentKeepsWhatAnyNodeOrAnEarlierBackupHas() throws IOException {
         produce(history, 0, 100);
         var _ = backUp(history);

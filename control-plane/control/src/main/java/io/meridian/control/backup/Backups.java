@@ -108,7 +108,11 @@ public final class Backups implements AutoCloseable {
                 "backups", Operation.Role.READ, new BackupListing(backups.target, config.cluster(), store.clock()));
         doctor.check("backups", backups::findings);
         StorageMarkers marks = new StorageMarkers(
-                backups.target, config.cluster(), config.node().name());
+                backups.target,
+                config.cluster(),
+                config.node().name(),
+                name -> topology.get().nodes().stream()
+                        .anyMatch(node -> node.id().name().equals(name)));
         doctor.check("the backup storage", marks);
         doctor.reportBackupStorage(marks::last);
         backups.watch.start();
@@ -121,6 +125,14 @@ public final class Backups implements AutoCloseable {
             for (String error : backups.errors(clock.nanos())) {
                 found.add(StorageMarkers.failure(error).inGroup(replica.group()));
             }
+            backups.missingKey()
+                    .ifPresent(problem -> found.add(new Finding(
+                                    Finding.Severity.WARNING,
+                                    "backup-key-missing",
+                                    "no expired backup is deleted, because " + problem,
+                                    "Add the key, and restart. If it is lost for good, delete the folders of the backups that "
+                                            + "'admin backups' lists with this problem.")
+                            .inGroup(replica.group())));
         });
         return found;
     }

@@ -148,7 +148,7 @@ final class EncodedTarget implements Target {
         byte[] file = target.get(name);
         Head head = Head.of(name, file).orElse(null);
         if (!acceptsUnencrypted && (head == null || head.key() == NO_KEY)) {
-            throw new UnusableException(
+            throw UnusableException.ofMissingKey(
                     name + " is damaged or not encrypted, and 'backup.accept-unencrypted' is false");
         }
         if (head == null) {

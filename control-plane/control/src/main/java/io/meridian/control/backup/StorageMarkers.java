@@ -5,16 +5,22 @@ import io.meridian.control.doctor.Check;
 import io.meridian.control.doctor.Finding;
 import io.meridian.proto.BackupStorage;
 import io.meridian.store.backup.Target;
+import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.FileErrors;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 
 /**
- * Lets the doctor detect whether nodes share one backup storage.
+ * Lets the doctor detect whether nodes share one backup storage, and its keys.
  *
  * <p>For each check a node writes an empty marker file and then lists all markers, so of two nodes with the same
  * storage at least one sees the other's. A marker is never reused, because a copy of the storage would contain it too.
@@ -31,11 +37,13 @@ final class StorageMarkers implements Check {
     private final Target target;
     private final String folder;
     private final String prefix;
+    private final Predicate<String> isMember;
     // Oldest first. Needs no lock: a check never runs twice at once.
     private final Deque<String> own = new ArrayDeque<>();
     private volatile BackupStorage last;
 
-    StorageMarkers(Target target, String cluster, String node) {
+    StorageMarkers(Target target, String cluster, String node, Predicate<String> isMember) {
+        this.isMember = isMember;
         this.target = target;
         // Region and node names contain no underscore.
         this.folder = cluster + "/_marks/";
@@ -65,10 +73,36 @@ final class StorageMarkers implements Check {
                     target.delete(folder + other);
                 }
             }
-            return List.of();
+            return checkKeys(seen);
         } catch (IOException failed) {
             return List.of(failure("it cannot write backups to " + target + ": " + FileErrors.text(failed)));
         }
+    }
+
+    /** Reads one marker of each member, which is encrypted as its backups would be. */
+    private List<Finding> checkKeys(List<String> seen) throws IOException {
+        List<Finding> found = new ArrayList<>();
+        Set<String> checked = new HashSet<>();
+        for (String mark : seen) {
+            String node = mark.replaceFirst("_.*", "");
+            try {
+                if (!mark.startsWith(prefix) && isMember.test(node) && checked.add(node)) {
+                    var _ = target.get(folder + mark);
+                }
+            } catch (NoSuchFileException _) {
+                checked.remove(node);
+            } catch (UnusableException unusable) {
+                if (unusable.lacksKey()) {
+                    found.add(
+                            new Finding(
+                                    Finding.Severity.WARNING,
+                                    "backup-key-missing",
+                                    "it cannot read what node " + node + " backs up: " + unusable.getMessage(),
+                                    "Give all nodes a 'backup.key-file' with all keys that any of them has used, and restart them."));
+                }
+            }
+        }
+        return found;
     }
 
     /** The finding for a node that cannot use the backup storage. */
