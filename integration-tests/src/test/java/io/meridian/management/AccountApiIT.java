@@ -96,6 +96,28 @@ final class AccountApiIT {
     }
 
     @Test
+    void anInvitationEndsWithItsAuthorsRightsAndWithTheMembership() {
+        String team = newTeam();
+        var _ = alice.post(MEMBER, member(team, "bob", "admin")).ok();
+        var _ = bob.post("/v2/invitation", "{'email':'private@example.com','team_id':'" + team + "'}")
+                .ok();
+        var _ = alice.post("/v2/invitation", "{'email':'cy@example.com','team_id':'" + team + "'}")
+                .ok();
+        String cy = root.post("/v2/accounts", "{'email':'cy@example.com'}")
+                .ok()
+                .get("name")
+                .asText();
+        assertThat(alice.get("/v2/invitations").ok()).hasSize(2);
+
+        var _ = alice.post(MEMBER, member(team, "cy@example.com", "dev")).ok();
+        var _ = alice.send("DELETE", MEMBER, member(team, "bob", "")).ok();
+
+        assertThat(alice.get("/v2/invitations").ok()).isEmpty();
+        var _ = alice.delete("/v2/team/" + team).ok();
+        var _ = root.delete("/v2/accounts/" + cy).ok();
+    }
+
+    @Test
     void aJoinBundleIsHandedOutOnceAtAnyNode() {
         String claim = "{'id':'" + "a".repeat(64) + "'}";
         String bundle = claim.replace("}", ",'ciphertext':'sealed'}");

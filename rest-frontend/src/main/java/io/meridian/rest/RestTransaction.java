@@ -40,7 +40,8 @@ final class RestTransaction {
             }
         }
         if (parsed.key().isPresent()) {
-            long content = IdempotencyKey.fingerprint(parsed.commands());
+            long content = IdempotencyKey.fingerprint(parsed.commands())
+                    + session.client().selected();
             session.beginIdempotent(parsed.key().get(), content, parsed.isImplicitTransaction());
         } else {
             session.transactions().begin();

@@ -78,7 +78,10 @@ public final class AccountEndpoints {
                         .at(HttpMethod.GET, "/v2/account")
                         .allowsDatabaseTokens()
                         .returns(Caller.class, this::describe),
-                Endpoint.named("listAuditEntries", "Lists the latest changes, newest first.", Permission.VIEW_ACCOUNT)
+                Endpoint.named(
+                                "listAuditEntries",
+                                "Lists the latest changes of the last 90 days, newest first.",
+                                Permission.VIEW_ACCOUNT)
                         .at(HttpMethod.GET, "/v2/auditlogs")
                         .at(HttpMethod.GET, "/auditlogs")
                         .query("owner", "For operators: only this owner's changes.")
@@ -110,23 +113,29 @@ public final class AccountEndpoints {
         Principal caller = call.principal();
         Optional<String> owner = caller.isOperator() ? call.query("owner") : Optional.of(caller.owner());
         return trail.latest(owner, Math.min(AUDIT_ENTRIES_MAX, call.count("limit", AUDIT_ENTRIES_MAX))).stream()
-                .map(AccountEndpoints::viewOf)
+                .map(this::viewOf)
                 .toList();
     }
 
-    private static AuditEntry viewOf(AuditEntryRecord entry) {
+    /** Replaces a generated name, which means little to a reader, by the account's address. */
+    private String readable(String actor) {
+        String name = actor.substring(actor.indexOf(' ') + 1);
+        return accounts.stored().find(name).isPresent() ? actor.replace(name, accounts.displayName(name)) : actor;
+    }
+
+    private AuditEntry viewOf(AuditEntryRecord entry) {
         long seconds = TimeUnit.MILLISECONDS.toSeconds(entry.getTimeMillis());
         return new AuditEntry(
                 entry.getId(),
                 entry.getOwner(),
-                entry.getActor(),
+                readable(entry.getActor()),
                 seconds,
                 entry.getAction(),
                 entry.getActionName(),
                 entry.getSource(),
                 entry.getEntity(),
                 entry.getDetail(),
-                entry.getActionName() + " (" + entry.getDetail() + ") by " + entry.getActor(),
+                entry.getActionName() + " (" + entry.getDetail() + ") by " + readable(entry.getActor()),
                 entry.getAddress(),
                 seconds + AuditTrail.RETENTION.toSeconds(),
                 "");

@@ -18,7 +18,9 @@ import io.meridian.management.identity.Sessions;
 import io.meridian.management.identity.StoredAccounts;
 import io.meridian.management.identity.TeamRole;
 import io.meridian.management.identity.Teams;
+import io.meridian.proto.InvitationRecord;
 import io.meridian.proto.TeamRecord;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -96,9 +98,37 @@ public record Directory(
         versions.freeze(batch, owner);
         keys.ownedBy(owner).filter(key -> key.getAccount().equals(account)).forEach(key -> ApiKeys.revoke(batch, key));
         Teams.write(batch, Teams.without(team, account));
+        dropInvitation(batch, team.getId(), account);
         batch.markAsRevocation();
         batch.markAsRelease();
         call.audit(batch, owner, AuditAction.REMOVE_MEMBER, team.getId(), account);
+    }
+
+    /** Deletes a member's invitation to its team, which would otherwise undo a later removal. */
+    void dropInvitation(RecordBatch batch, String team, String account) {
+        invitations.read(batch, accounts.displayName(account).toLowerCase(Locale.ROOT)).stream()
+                .filter(invitation -> invitation.getTeam().equals(team))
+                .forEach(invitation -> Invitations.delete(batch, invitation));
+    }
+
+    /** Whether an invitation's author could still issue it. */
+    public boolean isInForce(InvitationRecord invitation) {
+        String inviter = invitation.getInviter();
+        if (inviter.isEmpty()) {
+            return true;
+        }
+        if (invitation.getByOperator()) {
+            return accounts.stored()
+                    .find(inviter)
+                    .filter(account ->
+                            !account.getDisabled() && account.getOperatorRole().equals("admin"))
+                    .isPresent();
+        }
+        return accounts.find(inviter).isPresent()
+                && teams.find(invitation.getTeam())
+                        .flatMap(team -> Teams.roleOf(team, inviter))
+                        .filter(TeamRole::managesMembers)
+                        .isPresent();
     }
 
     /** Throws if the cluster has no room for another account. */

@@ -59,6 +59,7 @@ public final class InvitationEndpoints {
                         .returnsList(
                                 Invitation.class,
                                 call -> managedBy(call.principal())
+                                        .filter(directory::isInForce)
                                         .map(InvitationEndpoints::viewOf)
                                         .toList()),
                 Endpoint.named("invite", "Invites a person, or renews the invitation.", Permission.MANAGE_ACCOUNT)
@@ -98,12 +99,27 @@ public final class InvitationEndpoints {
                 .setTeam(team)
                 .setRole(team.isEmpty() ? "" : role.word())
                 .setInvitedBy(call.principal().actor())
+                .setInviter(
+                        call.principal().isOperator() && !call.principal().isSession()
+                                ? ""
+                                : call.principal().name())
                 .setByOperator(call.principal().isOperator())
                 .setExpiresMillis(directory.store().clock().wallMillis() + Invitations.LIFETIME.toMillis())
                 .build();
         directory.store().change(batch -> {
             if (!team.isEmpty()) {
-                TeamEndpoints.requireManager(directory.membership(call, batch, team));
+                Directory.Membership found = directory.membership(call, batch, team);
+                TeamEndpoints.requireManager(found);
+                if (found.team().getMembersList().stream()
+                        .anyMatch(member -> directory
+                                .accounts()
+                                .stored()
+                                .find(member.getAccount())
+                                .filter(account -> !account.getIssuer().isEmpty()
+                                        && account.getEmail().equals(email))
+                                .isPresent())) {
+                    throw ApiErrors.conflict("this person is a member already");
+                }
             }
             String owner = ownerOf(invitation);
             directory.versions().freeze(batch, owner);

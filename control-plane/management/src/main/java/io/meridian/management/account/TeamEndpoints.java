@@ -202,6 +202,12 @@ public final class TeamEndpoints {
             requireManager(found);
             TeamMemberRecord member = member(accountToAdd(call, found.team(), body.memberEmail()), role);
             requireNotOwner(found.team(), member.getAccount());
+            if (found.team().getMembersList().stream()
+                    .anyMatch(now -> now.getAccount().equals(member.getAccount()) && now.getFromGroup())) {
+                throw ApiErrors.conflict(
+                        "this member's role comes from a group at the identity provider: change it there");
+            }
+            directory.dropInvitation(batch, body.teamId(), member.getAccount());
             List<TeamMemberRecord> others =
                     Teams.without(found.team(), member.getAccount()).getMembersList();
             if (others.size() == found.team().getMembersCount()) {
@@ -251,7 +257,8 @@ public final class TeamEndpoints {
         if (found.filter(account -> account.displayName().equalsIgnoreCase(named))
                 .isEmpty()) {
             guesses.add(caller);
-            throw ApiErrors.notFound("there is no such account: give its e-mail address, or its name if it has none");
+            throw ApiErrors.notFound(
+                    "there is no such account: give its e-mail address, or its name if it has none. If several have the address, invite it");
         }
         return found.get().name();
     }

@@ -37,6 +37,11 @@ public final class ApiErrors {
         return ApiStatus.UNAVAILABLE.error("not applied: " + message, Map.of("Retry-After", "1"));
     }
 
+    /** Like {@link #unavailable}, for a request that is no change. */
+    public static HttpException unreachable(String message) {
+        return ApiStatus.UNAVAILABLE.error(message, Map.of("Retry-After", "1"));
+    }
+
     /** The request may have taken effect, or may still. */
     public static HttpException unknownOutcome(String message) {
         return ApiStatus.UNKNOWN_OUTCOME.error("unknown outcome: " + message);

@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 
 /** The open invitations, stored as {@code invitation/ID}. Reads never block. */
 public final class Invitations {
-    /** Limit (management): Open invitations | {OPEN_MAX} per team, and as many to no team; each for {LIFETIME} | 409 */
+    /**
+     * Limit (management): Open invitations | {OPEN_MAX} per team, and {OPEN_MAX} without a team; each lasts {LIFETIME}
+     * | 409
+     */
     public static final int OPEN_MAX = 100;
 
     public static final Duration LIFETIME = Duration.ofDays(14);

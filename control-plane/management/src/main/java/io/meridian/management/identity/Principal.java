@@ -26,7 +26,7 @@ public record Principal(
         ACCOUNT,
         OPERATOR,
         DATABASE_USER,
-        /** Its name is that of its address. */
+        /** A client without credentials, named by its IP address. */
         ANONYMOUS
     }
 

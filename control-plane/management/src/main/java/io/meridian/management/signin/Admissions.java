@@ -54,7 +54,9 @@ final class Admissions {
         List<Group> groups = config.groups().stream()
                 .filter(group -> person.groups().contains(group.value()))
                 .toList();
-        List<InvitationRecord> invitations = directory.invitations().read(batch, person.email());
+        List<InvitationRecord> invitations = directory.invitations().read(batch, person.email()).stream()
+                .filter(directory::isInForce)
+                .toList();
         boolean isInvited = known.filter(AccountRecord::getInvited).isPresent()
                 || invitations.stream().anyMatch(one -> one.getByOperator() || config.teamInvitationsAdmit());
         boolean isAdmitted = isInvited
@@ -80,7 +82,10 @@ final class Admissions {
             directory.sessions().revokeAll(batch, name);
             return Optional.empty();
         }
-        invitations.forEach(invitation -> accept(call, batch, invitation));
+        // Read again, because leaving a group's team has deleted any invitation to it.
+        directory.invitations().read(batch, person.email()).stream()
+                .filter(invitations::contains)
+                .forEach(invitation -> accept(call, batch, invitation));
         return Optional.of(account);
     }
 

@@ -44,6 +44,7 @@ import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import io.meridian.http.HttpException;
 import io.meridian.management.api.ApiErrors;
+import io.meridian.management.api.ApiStatus;
 import io.meridian.management.identity.Account;
 import io.meridian.metadata.AccessToken;
 import java.io.IOException;
@@ -281,7 +282,7 @@ final class Provider {
 
     private HttpException unavailable(Exception cause) {
         LOG.warn("the identity provider {} cannot be used: {}", issuer, cause.toString());
-        return ApiErrors.unavailable(
+        return ApiErrors.unreachable(
                 "the identity provider cannot be used; the node's log says why. API keys still work");
     }
 }

@@ -175,7 +175,8 @@ public final class SignInEndpoints {
         return ApiErrors.forbidden(
                 person.email().isEmpty()
                         ? "you are in no admitted group, and the provider has given no verified e-mail address: ask an operator"
-                        : person.email() + " may not use this cluster: ask an operator for an invitation");
+                        : "the address " + person.email()
+                                + " may not use this cluster: ask an operator for an invitation");
     }
 
     private static URI url(String field, String text) {
@@ -192,7 +193,12 @@ public final class SignInEndpoints {
 
     /** A team's key sees none of them. */
     private Stream<SessionRecord> sessionsOf(ApiCall call) {
-        return directory.sessions().of(call.principal().owner());
+        return directory
+                .sessions()
+                .of(
+                        call.principal().isSession()
+                                ? call.principal().name()
+                                : call.principal().owner());
     }
 
     private void revoke(ApiCall call) {
