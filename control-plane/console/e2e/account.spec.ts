@@ -170,6 +170,10 @@ test("groups and invitations give teams and roles, and an operator takes access 
   const [web] = (await call(page, ops, "/teams")).body;
   const teamKey = (await call(page, `${ops}.${web.team_id}`, "/api-key", "POST", { name: "ci" })).body.api_key;
   expect((await call(page, teamKey, "/account")).body.role).toBe("dev");
+  const promotion = { team_id: web.team_id, member_email: "ops@elsewhere.org", member_role: "admin" };
+  expect((await call(page, `${ops}.operator`, "/teams/member", "POST", promotion)).body.error).toContain(
+    "from a group",
+  );
   await page.getByLabel("Act as").selectOption("operator");
   await expect(page.getByRole("link", { name: "Cluster" })).toBeVisible();
   await link(page, "Account");

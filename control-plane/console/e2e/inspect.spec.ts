@@ -33,6 +33,12 @@ test("each numbered database has its own keys, and needs the right to SELECT @lo
 
   const headers = { Authorization: `Bearer ${database.record.rest_token}`, "Meridian-Db": "3" };
   expect((await fetch(`${database.record.rest_url}/get/k`, { headers })).status).toBe(400);
+  const increment = (number: string) =>
+    fetch(`${origin()}/v2/redis/database/${database.id}/rest/incr/n`, {
+      method: "POST",
+      headers: { ...headers, "Meridian-Db": number, "Idempotency-Key": "once" },
+    });
+  expect([(await increment("3")).status, (await increment("4")).status]).toEqual([200, 422]);
   await database.run("ACL", "SETUSER", "default", "-select");
   expect(await (await fetch(`${origin()}/v2/redis/database/${database.id}/rest/get/k`, { headers })).text()).toContain(
     "NOPERM",

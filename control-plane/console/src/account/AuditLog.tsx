@@ -24,7 +24,7 @@ const COLUMNS: Column<Entry>[] = [
   { title: "Time", cell: ({ timestamp }) => formatSeconds(timestamp) },
   { title: "Change", cell: (entry) => entry.action_string },
   { title: "Of", cell: (entry) => <bdi>{entry.secondary_entity}</bdi> },
-  { title: "By", cell: ({ actor }) => actor },
+  { title: "By", cell: ({ actor }) => actor.replace(/^account /, "") },
   { title: "From", cell: ({ ip }) => ip, isWideOnly: true },
 ];
 const OWNER: Column<Entry> = { title: "Owner", cell: (entry) => ownerLabel(entry.customer_id), isWideOnly: true };

@@ -75,7 +75,7 @@ function Members({ team }: { team: Team }): ReactNode {
   const actions = (member: Member): ReactNode =>
     member.member_role !== "owner" && (
       <>
-        {manages && !caller.read_only && (
+        {manages && !caller.read_only && !member.from_group && (
           <Button
             size="sm"
             variant="quiet"

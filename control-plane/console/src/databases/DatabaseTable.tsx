@@ -4,6 +4,7 @@ import { Database as DatabaseIcon, MapPin, Moon, RefreshCw, Zap } from "lucide-r
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Database } from "../api/database";
+import { api } from "../api/http";
 import { survivalsQuery, type Survival } from "../api/survival";
 import { formatBytes, formatDateTime } from "../lib/format";
 import { paths } from "../lib/paths";
@@ -64,6 +65,17 @@ function State({ database, survival }: { database: Database; survival?: Survival
   );
 }
 
+/** If the serving node has no replica, the statistics ask one that has. */
+function MemoryUsed({ database: { database_id: id, memory_used_bytes: own } }: { database: Database }): ReactNode {
+  const { data } = useQuery({
+    queryKey: ["database", id, "memory"],
+    queryFn: ({ signal }) => api<{ current_storage?: number }>(`/redis/stats/${encodeURIComponent(id)}`, { signal }),
+    enabled: own === undefined,
+  });
+  const bytes = own ?? data?.current_storage;
+  return bytes === undefined ? "–" : formatBytes(bytes);
+}
+
 interface DatabaseTableProps {
   databases: readonly Database[];
   /** Adds a column of owners, each of which can be pressed. */
@@ -110,7 +122,7 @@ export function DatabaseTable({ databases, onOwner }: DatabaseTableProps): React
               <Regions database={database} />
             </td>
             <td className="wide-only">
-              {database.memory_used_bytes === undefined ? "–" : formatBytes(database.memory_used_bytes)}
+              <MemoryUsed database={database} />
               <div className="muted small">of {formatBytes(database.db_memory_threshold)}</div>
             </td>
             <td className="wide-only">

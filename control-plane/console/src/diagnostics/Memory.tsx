@@ -17,7 +17,10 @@ import { PrefixScan, type PrefixUsage } from "./prefixes";
 /** About 20,000 keys, each of which costs a command. */
 const STEPS = 40;
 const ROWS_MAX = 100;
-const DEPTHS = [1, 2, 3].map((depth) => ({ value: String(depth), label: `First ${plural(depth, "part")}` }));
+const DEPTHS = ["first", "second", "third"].map((colon, i) => ({
+  value: String(i + 1),
+  label: `To the ${colon} colon`,
+}));
 
 function Prefixes({ scan }: { scan: PrefixScan }): ReactNode {
   const sorted = [...scan.byPrefix].sort(([, a], [, b]) => b.bytes - a.bytes);

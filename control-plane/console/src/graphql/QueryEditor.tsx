@@ -27,6 +27,8 @@ const THEME = EditorView.theme({
   ".cm-scroller": { fontFamily: "var(--font-mono)", fontSize: "var(--text-sm)" },
   ".cm-content": { caretColor: "var(--text)" },
   ".cm-gutters": { border: "none", background: "none", color: "var(--text-muted)" },
+  // The default underline is a data: URL, which the CSP forbids.
+  ".cm-lintRange": { backgroundImage: "none !important", textDecoration: "underline wavy var(--danger)" },
   ".cm-tooltip": { border: "1px solid var(--border-strong)", background: "var(--surface)", color: "var(--text)" },
 });
 

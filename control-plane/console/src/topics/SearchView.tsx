@@ -29,7 +29,7 @@ function Results({ topic, text }: { topic: string; text: string }): ReactNode {
       <div className="row queue-pager">
         <span className="grow muted small" role="status">
           {plural(search.matches.length, "match", "matches")} in {search.hasSearchedAll ? "all" : "the first"}{" "}
-          {plural(search.searched, "record")}.
+          {plural(search.searched, "record")}.{search.matches.length === 0 && " The search is case-sensitive."}
           {search.isComplete && !search.hasSearchedAll && " Use a longer text to search further."}
           {search.truncated > 0 && ` ${plural(search.truncated, "record")} had a key or headers too long to search.`}
         </span>

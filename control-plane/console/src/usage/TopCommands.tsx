@@ -8,9 +8,13 @@ import { EmptyState } from "../ui/states";
 import { commandTotals, type Statistics } from "./statistics";
 
 const COMMANDS_MAX = 8;
+/** What client libraries send by themselves. */
+const HANDSHAKE = /^(AUTH|HELLO|CLIENT|COMMAND)\b/;
 
 export function TopCommands({ statistics }: { statistics: Statistics }): ReactNode {
-  const commands = commandTotals(statistics).slice(0, COMMANDS_MAX);
+  const commands = commandTotals(statistics)
+    .filter(({ name }) => !HANDSHAKE.test(name))
+    .slice(0, COMMANDS_MAX);
   const most = commands[0]?.calls;
   return (
     <Card title="Top commands" description="In the selected period" isFlush>
