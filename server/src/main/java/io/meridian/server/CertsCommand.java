@@ -5,6 +5,7 @@ import io.meridian.server.cli.ConfigOption;
 import io.meridian.server.config.NodeHosts;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
+import io.meridian.server.setup.SetupFolder;
 import io.meridian.server.tls.CertificateAuthority;
 import io.meridian.store.files.FileErrors;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,10 @@ final class CertsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartException {
+        Optional<SetupFolder> setup = SetupFolder.containing(option.file());
+        if (setup.isPresent() && chosen == null) {
+            return renew(setup.get());
+        }
         NodeHosts nodes = option.hosts();
         Path folder = chosen != null ? chosen.toAbsolutePath() : option.certificatesFolder();
         PrintWriter out = spec.commandLine().getOut();
@@ -95,6 +101,20 @@ final class CertsCommand implements Callable<Integer> {
                     + "then, or for a name that the old one lacks.");
         }
         return ExitCode.OK;
+    }
+
+    private int renew(SetupFolder setup) throws StartException {
+        try {
+            spec.commandLine()
+                    .getOut()
+                    .println("Renewed the certificates of " + String.join(", ", setup.renewCertificates(hosts)) + " in "
+                            + setup.root() + ". Copy the folder 'certs' of each node to its machine.");
+            return ExitCode.OK;
+        } catch (IOException failed) {
+            throw new StartException(ExitCode.IO, FileErrors.text(failed), failed);
+        } catch (IllegalArgumentException invalid) {
+            throw new StartException(ExitCode.CONFIG, String.valueOf(invalid.getMessage()), invalid);
+        }
     }
 
     private static Set<String> withLocalNames(Set<String> configured, List<String> common) {

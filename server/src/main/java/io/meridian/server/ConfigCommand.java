@@ -8,6 +8,7 @@ import io.meridian.server.config.schema.Problem;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,6 +51,8 @@ final class ConfigCommand implements Runnable {
             }
             NodeConfig config = loaded.config();
             option.checkCertificates(config);
+            List<String> further = ConfigOption.furtherWarnings(config);
+            further.forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
             PrintWriter out = spec.commandLine().getOut();
             int nodes = config.topology().nodes().size();
             int regions = config.topology().regions().size();
@@ -58,9 +61,9 @@ final class ConfigCommand implements Runnable {
                     + (nodes == 1
                             ? "the only node"
                             : "one of " + nodes + " nodes in " + regions + (regions == 1 ? " region" : " regions")));
-            if (!loaded.warnings().isEmpty()) {
+            if (!loaded.warnings().isEmpty() || !further.isEmpty()) {
                 out.println("a node would start, but read the warnings above: "
-                        + loaded.warnings().size());
+                        + (loaded.warnings().size() + further.size()));
             }
             return ExitCode.OK;
         }

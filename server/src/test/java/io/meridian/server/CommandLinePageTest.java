@@ -48,7 +48,7 @@ final class CommandLinePageTest {
     @Test
     void pageMatchesTheCommands() throws IOException, IllegalAccessException {
         String launcher = Sources.read(SourceTree.ROOT.resolve("bin/meridian"));
-        List<MatchResult> commands = Pattern.compile("(?m)^  ([a-z]+)  +(.+)$")
+        List<MatchResult> commands = Pattern.compile("(?m)^  ([a-z-]+)  +(.+)$")
                 .matcher(first("(?s)\nlist_commands\\(\\) \\{(.*?)\n}", launcher))
                 .results()
                 .toList();

@@ -85,7 +85,7 @@ final class InitCommandTest {
                 .isZero();
         String key = Files.readString(folder.resolve("secrets/account-key")).strip();
         assertThat(output)
-                .contains("https://10.0.0.1:8000/console/#token=" + key, "west-1 '[fd00::1]:'")
+                .contains("https://db.example.com:8000/console/#token=" + key, "west-1 '[fd00::1]:'")
                 .doesNotContain("warning:");
 
         Path copied = Files.move(folder.resolve("us-2"), machine.resolve("node"));
@@ -120,6 +120,8 @@ final class InitCommandTest {
         assertThat(output).contains("Kept " + folder.resolve("us-1/node.yaml"));
         assertThat(init("--region", "us=10.0.0.1")).isEqualTo(2);
         assertThat(output).contains("other nodes");
+        assertThat(init("--region", US, "--account", "other")).isEqualTo(2);
+        assertThat(init("--region", US, "--public-host", "us=db.example.com")).isEqualTo(2);
         assertThat(filesIn(folder)).isEqualTo(before);
     }
 
@@ -145,21 +147,21 @@ final class InitCommandTest {
         Path node = folder.resolve("local-1");
         Instant now = Instant.now();
         Instant later = now.plus(Duration.ofDays(8));
-        assertThat(configOf("local-1").join().mayBootstrapAt(now)).isTrue();
-        assertThat(configOf("local-1").join().mayBootstrapAt(later)).isFalse();
+        assertThat(configOf("local-1").join().mayBootstrap(now)).isTrue();
+        assertThat(configOf("local-1").join().mayBootstrap(later)).isFalse();
 
         new BootstrapMarker(node.resolve("bootstrapped"), "main").write();
 
-        assertThat(configOf("local-1").join().mayBootstrapAt(now)).isFalse();
+        assertThat(configOf("local-1").join().mayBootstrap(now)).isFalse();
         assertThat(load(node, Map.of("MERIDIAN_CLUSTER", "restored"))
                         .config()
                         .join()
-                        .mayBootstrapAt(now))
+                        .mayBootstrap(now))
                 .isTrue();
         assertThat(load(node, Map.of("MERIDIAN_INITIAL_CLUSTER_STATE", "new"))
                         .config()
                         .join()
-                        .mayBootstrapAt(later))
+                        .mayBootstrap(later))
                 .isTrue();
     }
 
@@ -167,7 +169,11 @@ final class InitCommandTest {
     void aJoiningNodeGetsTheOperatorsChangesThroughItsTokenAlone(@TempDir Path machine) throws Exception {
         assertThat(init("--region", US)).isZero();
         Files.writeString(folder.resolve("us-1/node.yaml"), "limits: {reply-bytes: 3MiB}\n", StandardOpenOption.APPEND);
-        Path written = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.1");
+        var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.1");
+        // A second token has the later changes.
+        Files.writeString(folder.resolve("us-1/fullchain.pem"), "added later");
+        var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.1");
+        Path written = folder.resolve("us-4");
         String authority = Files.readString(folder.resolve("certs/authority.pem"));
         JoinToken token = JoinToken.random("us-4", "https://10.0.0.1:8000", authority);
         String sealed = token.pack(written);
@@ -179,14 +185,39 @@ final class InitCommandTest {
                 .hasMessageContaining("not a complete");
         JoinToken.parse(token.text()).unpack(sealed, machine);
 
-        assertThat(filesIn(machine)).isEqualTo(filesIn(written));
+        assertThat(filesIn(machine))
+                .isEqualTo(filesIn(written))
+                .containsEntry(Path.of("fullchain.pem"), "added later")
+                .doesNotContainKey(Path.of("certs/us-1-key.pem"));
         NodeConfig config = load(machine, Map.of()).config();
         assertThat(config.limits().replyBytes()).isEqualTo(3 << 20);
         assertThat(config.listen().resp().port())
                 .as("the host has another node")
                 .isEqualTo(6380);
         assertThat(config.join().requestsJoin()).isTrue();
-        assertThat(config.join().mayBootstrap()).isFalse();
+        assertThat(config.join().mayBootstrap(Instant.now())).isFalse();
+    }
+
+    @Test
+    void aRenewalReachesTheFolderOfEveryNode() throws Exception {
+        assertThat(init("--region", US)).isZero();
+        var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.4");
+        Map<Path, String> before = filesIn(folder);
+
+        assertThat(Meridian.commandLine()
+                        .setOut(new PrintWriter(new StringWriter()))
+                        .execute(
+                                "certs",
+                                "--config",
+                                folder.resolve("us-1/node.yaml").toString()))
+                .isZero();
+
+        for (String node : List.of("us-1", "us-4")) {
+            Path certificate = Path.of(node, "certs", node + ".pem");
+            assertThat(Files.readString(folder.resolve(certificate))).isNotEqualTo(before.get(certificate));
+            assertThat(Node.certificates(configOf(node)).orElseThrow().privateCa())
+                    .isPresent();
+        }
     }
 
     @Test
@@ -210,6 +241,8 @@ final class InitCommandTest {
 
         assertThat(certificates.expiryMillis() - expiry)
                 .isGreaterThan(Duration.ofDays(59).toMillis());
+        assertThat(List.of(certificates.showsClients("LOCALHOST"), certificates.showsClients("127.0.0.1")))
+                .containsExactly(true, false);
         assertThat(certificates.privateCa())
                 .as("the nodes' CA does not sign it")
                 .isEmpty();

@@ -163,7 +163,8 @@ final class ApiClient implements AutoCloseable {
         } catch (SSLHandshakeException failed) {
             throw new StartException(
                     ExitCode.UNAVAILABLE,
-                    "TLS failed with " + base + " (" + failed.getMessage() + "): pass the cluster's CA with --cacert",
+                    "TLS failed with " + base + " (" + failed.getMessage()
+                            + "): check the URL's host, and trust the cluster's CA, as with --cacert",
                     failed);
         } catch (ConnectException | HttpConnectTimeoutException failed) {
             throw new StartException(

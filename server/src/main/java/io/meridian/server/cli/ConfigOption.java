@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.cli;
 
+import io.meridian.management.region.RegionSettings;
+import io.meridian.metadata.HostPort;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
@@ -9,10 +11,16 @@ import io.meridian.server.config.TlsSettings;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.Node;
 import io.meridian.server.node.StartException;
+import io.meridian.server.tls.Certificates;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -93,6 +101,42 @@ public final class ConfigOption {
                     : "";
             throw new StartException(refused.exitCode(), refused.getMessage() + otherNode + "; " + advice, refused);
         }
+    }
+
+    /** The warnings that need the time, or the content of the certificates. */
+    public static List<String> furtherWarnings(NodeConfig config) throws StartException {
+        List<String> warnings = new ArrayList<>();
+        config.join()
+                .bootstrapDeadline()
+                .filter(deadline -> deadline.isBefore(Certificates.realTime()) && Files.notExists(config.data()))
+                .ifPresent(deadline ->
+                        warnings.add("'bootstrap.deadline' was " + deadline + ", and there is no " + config.data()
+                                + ": this node would wait for a running cluster. For a first start, set a later time"));
+        if (config.tls().flatMap(TlsSettings::ofClientPorts).isPresent()) {
+            Certificates certificates = Node.certificates(config).orElseThrow();
+            RegionSettings.Urls urls = config.management()
+                    .api()
+                    .regions()
+                    .urlsByRegion()
+                    .getOrDefault(
+                            config.region().name(),
+                            config.management().api().regions().urls());
+            Stream.concat(
+                            Stream.of(urls.redis(), urls.rest())
+                                    .flatMap(Optional::stream)
+                                    .map(URI::getHost),
+                            Stream.concat(
+                                            config.respAddress(config.node()).stream(),
+                                            Stream.ofNullable(
+                                                    config.kafka().addresses().get(config.node())))
+                                    .map(HostPort::host))
+                    .distinct()
+                    .filter(host -> !certificates.showsClients(host))
+                    .forEach(host -> warnings.add("clients are directed to " + host
+                            + ", which 'tls.client-ports.certificate' does not name: "
+                            + "change it under 'management.regions', and under the region's 'resp' and 'kafka'"));
+        }
+        return warnings;
     }
 
     /** The default output folder for certificates. */

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,7 +101,15 @@ public final class InitCommand implements Callable<Integer> {
                 folder.writeNodes(wanted, target, now);
                 warn(folder.root().resolve(wanted.members().getFirst().name()).resolve(SetupFolder.CONFIG));
             }
-            report(wanted, target, folder);
+            wanted.hosts().forEach((region, hosts) -> {
+                if (Set.copyOf(hosts).size() < hosts.size()
+                        && !wanted.members().getFirst().isLocal()) {
+                    spec.commandLine()
+                            .getErr()
+                            .println("warning: several nodes of " + region + " share a host, and are lost with it");
+                }
+            });
+            report(wanted, target, folder, now);
             return ExitCode.OK;
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(
@@ -112,20 +122,34 @@ public final class InitCommand implements Callable<Integer> {
     private void ask(Platform target) throws IOException {
         BufferedReader answers = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
         if (cluster == null) {
-            cluster = answer(answers, "Name of the cluster", "main");
+            cluster = answer(
+                    answers, "Name of the cluster", "main", name -> ClusterSpec.requireName("the cluster", name));
         }
-        String region = answer(answers, "Name of the first region", "local");
+        Consumer<String> isRegion = name -> ClusterSpec.requireName("a region", name);
+        Consumer<String> areHosts =
+                text -> Stream.of(text.split(",", -1)).map(String::strip).forEach(ClusterSpec::requireHost);
+        String region = answer(answers, "Name of the first region", "local", isRegion);
         while (!region.isEmpty()) {
+            String question = "Hosts in " + region + ", separated by commas; three survive the loss of one";
             regions.add(
-                    target == Platform.HELM
-                            ? region
-                            : region + "="
-                                    + answer(
-                                            answers,
-                                            "Hosts in " + region
-                                                    + ", separated by commas; three survive the loss of one",
-                                            "localhost"));
-            region = answer(answers, "Name of another region, or nothing to finish", "");
+                    target == Platform.HELM ? region : region + "=" + answer(answers, question, "localhost", areHosts));
+            region = answer(answers, "Name of another region, or nothing to finish", "", isRegion);
+        }
+    }
+
+    /** Asks until the check accepts the answer. */
+    private String answer(BufferedReader answers, String question, String usual, Consumer<String> check)
+            throws IOException {
+        while (true) {
+            String text = answer(answers, question, usual);
+            try {
+                if (!text.equals(usual)) {
+                    check.accept(text);
+                }
+                return text;
+            } catch (IllegalArgumentException invalid) {
+                spec.commandLine().getErr().println(Terminal.printable(String.valueOf(invalid.getMessage())));
+            }
         }
     }
 
@@ -164,7 +188,7 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private void report(ClusterSpec wanted, Platform target, SetupFolder folder) throws IOException {
+    private void report(ClusterSpec wanted, Platform target, SetupFolder folder, Instant now) throws IOException {
         PrintWriter text = spec.commandLine().getOut();
         folder.kept().forEach(file -> text.println("Kept " + file + " as it was."));
         text.println("Wrote " + folder.root() + ". Keep it private: it has the CA's key and every secret.");
@@ -177,6 +201,16 @@ public final class InitCommand implements Callable<Integer> {
                 + Files.readString(folder.accountKey()).strip());
         text.println("Your browser warns until it trusts " + folder.authority() + ".");
         text.println("The operator's token, which also shows the cluster, is in " + folder.operatorToken() + ".");
+        text.println();
+        text.println("Or use the command line:");
+        text.println("  meridian database create first --url " + console + " --cacert "
+                + Terminal.word(folder.authority().toString()) + " --api-key-file "
+                + Terminal.word(folder.accountKey().toString()));
+        if (folder.kept().isEmpty()) {
+            text.println();
+            text.println("Start the cluster before " + SetupFolder.deadlineAfter(now)
+                    + ", or set a later 'bootstrap.deadline'.");
+        }
         text.flush();
     }
 
@@ -204,7 +238,7 @@ public final class InitCommand implements Callable<Integer> {
                                     + Terminal.word(
                                             own.resolve(SetupFolder.CONFIG).toString()));
         }
-        return SetupFolder.consoleOf(nodes.getFirst());
+        return SetupFolder.consoleOf(wanted.shownFor(nodes.getFirst().region()));
     }
 
     /** Returns the console's URL. */

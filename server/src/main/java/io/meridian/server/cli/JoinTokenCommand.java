@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.node.ExitCode;
+import io.meridian.server.node.Node;
 import io.meridian.server.node.StartException;
 import io.meridian.server.setup.JoinToken;
 import io.meridian.server.setup.SetupFolder;
@@ -57,7 +58,7 @@ public final class JoinTokenCommand implements Callable<Integer> {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description = "A console port that both machines reach (default: the first node's).")
+            description = "A console port that both machines reach (default: the first region's).")
     private @Nullable String url;
 
     JoinTokenCommand() {}
@@ -66,18 +67,24 @@ public final class JoinTokenCommand implements Callable<Integer> {
     public Integer call() throws StartException, InterruptedException {
         SetupFolder folder = new SetupFolder(root);
         try {
-            Path files = folder.writeJoiningNode(node, Optional.ofNullable(region), host);
+            String joined = folder.writeJoiningNode(node, Optional.ofNullable(region), host)
+                    .region();
+            Path files = root.resolve(node);
             // It would otherwise fail on the new machine, and use up the token.
-            var _ = ConfigLoader.load(files.resolve(SetupFolder.CONFIG), Map.of());
+            var _ = Node.certificates(ConfigLoader.load(files.resolve(SetupFolder.CONFIG), Map.of())
+                    .config());
             JoinToken token = JoinToken.random(
                     node,
-                    url == null ? SetupFolder.consoleOf(folder.seeds().getFirst()) : url.replaceFirst("/+$", ""),
+                    url == null ? folder.consoleUrl() : url.replaceFirst("/+$", ""),
                     Files.readString(folder.authority()));
             try (ApiClient api =
                     clientFor(token, Files.readString(folder.operatorToken()).strip())) {
                 var _ = api.send("POST", "/v2/join-bundle", bodyOf(token).put("ciphertext", token.pack(files)));
             }
-            spec.commandLine().getErr().println("Within 15 minutes, run this on " + host + ": meridian join TOKEN");
+            spec.commandLine()
+                    .getErr()
+                    .println("To add " + node + " to region " + joined + ", run this on " + host
+                            + " within 15 minutes: meridian join TOKEN");
             spec.commandLine().getErr().flush();
             spec.commandLine().getOut().println(token.text());
             spec.commandLine().getOut().flush();
@@ -95,6 +102,8 @@ public final class JoinTokenCommand implements Callable<Integer> {
     /** Uses up a token, and writes its node's files into a folder. */
     public static void claim(JoinToken token, Path folder) throws StartException, InterruptedException {
         try (ApiClient api = clientFor(token, "none")) {
+            // First, so that a folder that cannot be written does not use up the token.
+            Files.delete(Files.createTempFile(SetupFolder.createPrivateFolder(folder), ".", ".tmp"));
             token.unpack(
                     api.send("POST", "/v2/join-bundle/claim", bodyOf(token))
                             .path("ciphertext")

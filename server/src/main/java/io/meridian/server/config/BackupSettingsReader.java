@@ -40,7 +40,8 @@ final class BackupSettingsReader {
             report.accept(Settings.BACKUP_BUCKET.name(), "is missing: the other settings of 'backup.s3' need it");
         } else if (!values.has(Settings.BACKUP_BUCKET)
                 && !values.has(Settings.BACKUP_FOLDER)
-                && !values.keysUnder("backup").isEmpty()) {
+                // Encryption may be set up before there is a target.
+                && !List.of("key-file", "accept-unencrypted").containsAll(values.keysUnder("backup"))) {
             report.accept("backup", "does not say where to store backups: expected 'folder', or 's3' with a 'bucket'");
         }
     }

@@ -448,7 +448,9 @@ final class NodeConfigBuilder {
                         values.get(Settings.JOIN_AFTER_LOST_DISK),
                         values.get(Settings.JOIN_ACCEPT),
                         initialState(),
-                        values.find(Settings.BOOTSTRAP_MARKER).map(folder::resolve),
+                        values.find(Settings.BOOTSTRAP_MARKER)
+                                .filter(_ -> !values.has(Settings.INITIAL_CLUSTER_STATE))
+                                .map(folder::resolve),
                         values.find(Settings.BOOTSTRAP_DEADLINE)
                                 .filter(_ -> !values.has(Settings.INITIAL_CLUSTER_STATE))),
                 new ConfiguredDatabases(

@@ -37,7 +37,7 @@ final class Settings {
             "data",
             SettingType.PATH,
             "The data directory. It permanently belongs to one node of one cluster. A relative path "
-                    + "is resolved against the working directory.");
+                    + "is resolved against the working directory, unless the next setting is on.");
     static final Setting<Boolean> DATA_BESIDE_CONFIG = TABLE.withDefault(
             "data-beside-config",
             SettingType.BOOLEAN,
@@ -186,7 +186,7 @@ final class Settings {
             SettingType.oneOf(InitialClusterState.class),
             "new",
             "What a node with an empty data directory does when no member responds: `new` bootstraps "
-                    + "a cluster, `existing` waits. Set `existing` once all regions have started; see "
+                    + "a cluster, `existing` waits. Set `existing` once all regions have started, or leave it unset and use `bootstrap`; see "
                     + "[Members](../operations/members.md#two-incarnations).");
     static final Setting<Path> BOOTSTRAP_MARKER = TABLE.optional(
             "bootstrap.marker-file",
@@ -463,7 +463,7 @@ final class Settings {
             SettingType.BOOLEAN,
             "true",
             "Whether unencrypted files can be restored although there is a key. Anyone who can write to the "
-                    + "target can forge those, so set it to `false` once the unencrypted backups have expired.");
+                    + "target can forge those, so set it to `false` once `admin backups` lists no unencrypted backup that you need.");
     static final Setting<Duration> BACKUP_INTERVAL = TABLE.withDefault(
             "backup.interval",
             SettingType.duration("1s", "365d"),

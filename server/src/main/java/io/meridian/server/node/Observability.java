@@ -61,7 +61,10 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
         doctor.check(
                 SeedCheck.BOOTSTRAP,
                 () -> SeedCheck.bootstrap(
-                        config.control(), serving.topology(), serving.metadata().isFixed()));
+                        config.control(),
+                        serving.topology(),
+                        serving.metadata().isFixed(),
+                        serving.store().clock().instant()));
         doctor.check("incarnations", serving.metadata().incarnations()::findings);
         certificates.ifPresent(own -> doctor.check(
                 "the certificate",

@@ -78,6 +78,15 @@ public record ClusterSpec(
         }
     }
 
+    /** A region's first node, under the name that clients are given. */
+    public Member shownFor(String region) {
+        Member first = members().stream()
+                .filter(node -> node.region().equals(region))
+                .findFirst()
+                .orElseThrow();
+        return new Member(first.name(), region, publicHosts.getOrDefault(region, first.host()), first.offset());
+    }
+
     /** The nodes, named {@code REGION-1} and so on. */
     public List<Member> members() {
         List<Member> members = new ArrayList<>();
@@ -109,13 +118,13 @@ public record ClusterSpec(
         return new Member(node.name(), node.region(), node.host(), offset);
     }
 
-    private static void requireName(String what, String name) {
+    public static void requireName(String what, String name) {
         if (!Names.isName(name)) {
             throw new IllegalArgumentException("'" + name + "' cannot name " + what + ": expected " + Names.EXPECTED);
         }
     }
 
-    private static void requireHost(String host) {
+    public static void requireHost(String host) {
         try {
             if (!InetAddress.ofLiteral(host).isAnyLocalAddress() && host.matches("[0-9a-fA-F:.]+")) {
                 return;

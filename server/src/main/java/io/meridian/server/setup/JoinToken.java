@@ -16,8 +16,6 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
@@ -36,10 +34,6 @@ public record JoinToken(String node, String url, String secret, String authority
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
     private static final SecureRandom RANDOM = new SecureRandom();
-
-    /** The files of a node's folder that are sent. Its data is not. */
-    private static final Pattern FILE =
-            Pattern.compile("node\\.yaml|compose\\.yaml|meridian\\.service|(secrets|certs)/\\w[\\w.-]*");
 
     public static JoinToken random(String node, String url, String authority) {
         return new JoinToken(node, url, Secrets.random(), authority);
@@ -75,14 +69,10 @@ public record JoinToken(String node, String url, String secret, String authority
     /** Encrypts the files of a node's folder. */
     public String pack(Path folder) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
-        try (ZipOutputStream zip = new ZipOutputStream(archive);
-                Stream<Path> files = Files.walk(folder, 2)) {
-            for (Path file : files.sorted().toList()) {
-                String name = folder.relativize(file).toString();
-                if (FILE.matcher(name).matches()) {
-                    zip.putNextEntry(new ZipEntry(name));
-                    Files.copy(file, zip);
-                }
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            for (String name : SetupFolder.filesOf(folder)) {
+                zip.putNextEntry(new ZipEntry(name));
+                Files.copy(folder.resolve(name), zip);
             }
         }
         byte[] nonce = new byte[NONCE_BYTES];
@@ -104,7 +94,7 @@ public record JoinToken(String node, String url, String secret, String authority
                 Arrays.copyOfRange(bytes, NONCE_BYTES, bytes.length));
         try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                if (!FILE.matcher(entry.getName()).matches()
+                if (!SetupFolder.NODE_FILE.matcher(entry.getName()).matches()
                         || !SetupFolder.createPrivateFile(
                                 folder.resolve(entry.getName()),
                                 new String(zip.readAllBytes(), StandardCharsets.UTF_8))) {

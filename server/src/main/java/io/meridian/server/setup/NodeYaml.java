@@ -4,6 +4,7 @@ package io.meridian.server.setup;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.setup.ClusterSpec.Member;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,8 +94,25 @@ final class NodeYaml {
                 .orElseThrow(() -> new IllegalArgumentException(file + " lacks its own node under 'regions'"));
     }
 
+    /** The node under the name that its region gives to clients. */
+    Member shown() {
+        Member own = member();
+        return find("management", "regions", own.region(), "rest-url")
+                .map(url -> URI.create(url.toString()).getHost())
+                .map(host -> new Member(own.name(), own.region(), host.replaceAll("[\\[\\]]", ""), own.offset()))
+                .orElse(own);
+    }
+
+    /** Whether {@code init} would have written this for a cluster, apart from other settings. */
+    boolean describes(ClusterSpec spec) {
+        return cluster().equals(spec.cluster())
+                && lists(spec.members())
+                && find("management", "accounts", spec.account()).isPresent()
+                && shown().host().equals(spec.shownFor(member().region()).host());
+    }
+
     /** Whether these are the nodes under {@code regions}. */
-    boolean lists(List<Member> members) {
+    private boolean lists(List<Member> members) {
         return Set.copyOf(listed()).equals(Set.copyOf(members));
     }
 
@@ -118,7 +136,8 @@ final class NodeYaml {
         join.put("region", node.region());
         join.put("address", node.at(Member.PEER).toString());
         Map<Object, Object> kafka = section("kafka");
-        kafka.put("advertised-address", node.at(Member.KAFKA).toString());
+        // One that is there belongs to the whole region.
+        kafka.putIfAbsent("advertised-address", node.at(Member.KAFKA).toString());
         Map<Object, Object> all = section();
         all.put("node", node.name());
         all.put("listen", node.listen());

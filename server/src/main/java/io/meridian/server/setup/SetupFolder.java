@@ -23,11 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folder that {@code meridian init} writes, and that stays with the operator. No file in it is ever overwritten, so
- * an interrupted run can be repeated.
+ * The folder that {@code meridian init} writes, and that stays with the operator. It overwrites no file, so an
+ * interrupted run can be repeated.
  *
  * <pre>
  * secrets/   every secret, including the operator's token and the account's key
@@ -43,7 +44,11 @@ public final class SetupFolder {
     static final List<String> NODE_SECRETS = List.of("peer-secret", "token-key", "backup-key");
 
     /** Long enough to copy the folders after a weekend; the marker file guards a cluster meanwhile. */
-    static final Duration BOOTSTRAP_WINDOW = Duration.ofDays(7);
+    private static final Duration BOOTSTRAP_WINDOW = Duration.ofDays(7);
+
+    /** What belongs to a node's setup, and not to its state. */
+    static final Pattern NODE_FILE =
+            Pattern.compile("(?!data/|bootstrapped$|.*\\.(log|out)$)\\w[\\w.-]*(/\\w[\\w.-]*)?");
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -87,19 +92,53 @@ public final class SetupFolder {
         return "https://" + node.at(Member.CONSOLE);
     }
 
+    /** The time until which a cluster must have started. */
+    public static Instant deadlineAfter(Instant now) {
+        return now.plus(BOOTSTRAP_WINDOW).truncatedTo(ChronoUnit.DAYS);
+    }
+
+    /** The folder in which {@code init} has written a node's configuration; empty for a copy, or any other file. */
+    public static Optional<SetupFolder> containing(Path config) {
+        return Optional.ofNullable(config.toAbsolutePath().normalize().getParent())
+                .map(Path::getParent)
+                .map(SetupFolder::new)
+                .filter(folder -> config.endsWith(CONFIG)
+                        && Files.exists(folder.operatorToken())
+                        && Files.exists(folder.authority()));
+    }
+
+    /** The console's URL under the name that clients are given, which any certificate of that port has. */
+    public String consoleUrl() throws IOException {
+        return consoleOf(seeds().getFirst().shown());
+    }
+
+    /**
+     * Issues new certificates for all nodes, also into their folders, and returns their names.
+     *
+     * @param hosts replaces the names that all share; empty to keep them
+     */
+    public List<String> renewCertificates(List<String> hosts) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (NodeYaml node : nodes()) {
+            var _ = authorityOf(node.cluster()).commonHosts(hosts);
+            replaceCertificates(node.cluster(), node.member());
+            names.add(node.member().name());
+        }
+        return names;
+    }
+
     /** Writes a folder for each node. */
     public void writeNodes(ClusterSpec spec, Platform platform, Instant now) throws IOException {
         List<Member> members = spec.members();
         for (NodeYaml existing : nodes()) {
-            if (!existing.isJoining() && !(existing.cluster().equals(spec.cluster()) && existing.lists(members))) {
-                throw new IllegalArgumentException(
-                        root + " has the files of a cluster with another name or other nodes: choose "
-                                + "another --out, or add a node with 'meridian join-token'");
+            if (!existing.isJoining() && !existing.describes(spec)) {
+                throw new IllegalArgumentException(root
+                        + " has the files of a cluster with another name, account or public host, or other nodes: edit them, choose "
+                        + "another --out, or add a node with 'meridian join-token'");
             }
         }
         String operator = digestOf(OPERATOR_TOKEN);
         String account = digestOf(ACCOUNT_KEY);
-        Instant deadline = now.plus(BOOTSTRAP_WINDOW).truncatedTo(ChronoUnit.DAYS);
         var _ = authorityOf(spec.cluster())
                 .commonHosts(List.copyOf(spec.publicHosts().values()));
         for (Member node : members) {
@@ -110,12 +149,16 @@ public final class SetupFolder {
             addCertificates(spec.cluster(), node);
             addService(node, platform);
             // Last, because it marks the folder as complete.
-            create(folder.resolve(CONFIG), Templates.nodeYaml(spec, node, operator, account, deadline));
+            create(folder.resolve(CONFIG), Templates.nodeYaml(spec, node, operator, account, deadlineAfter(now)));
         }
     }
 
     /** Writes the values of the Helm chart, and the Secrets that it needs. */
     public void writeHelm(ClusterSpec spec, Instant now) throws IOException {
+        if (spec.portOffset() != 0) {
+            throw new IllegalArgumentException(
+                    "--port-offset does not apply to Helm: set the Services' ports in the values");
+        }
         if (spec.hosts().values().stream().anyMatch(hosts -> !hosts.isEmpty())) {
             throw new IllegalArgumentException(
                     "Kubernetes names the pods: give only the regions' names, as in --region us-east");
@@ -149,73 +192,80 @@ public final class SetupFolder {
                         "tls.key", Files.readString(certs.resolve("pod-key.pem")),
                         "ca.crt", Files.readString(authority())));
         create(root.resolve("secrets.yaml"), Templates.kubernetesSecrets(secrets));
-        create(
-                values,
-                Templates.helmValues(
-                        spec,
-                        digestOf(OPERATOR_TOKEN),
-                        digestOf(ACCOUNT_KEY),
-                        now.plus(BOOTSTRAP_WINDOW).truncatedTo(ChronoUnit.DAYS)));
+        create(values, Templates.helmValues(spec, digestOf(OPERATOR_TOKEN), digestOf(ACCOUNT_KEY), deadlineAfter(now)));
     }
 
     /** The nodes that the cluster has started with. */
-    public List<Member> seeds() throws IOException {
-        return nodes().stream()
-                .filter(node -> !node.isJoining())
-                .map(NodeYaml::member)
-                .toList();
+    private List<NodeYaml> seeds() throws IOException {
+        return nodes().stream().filter(node -> !node.isJoining()).toList();
     }
 
     /**
-     * Writes the folder of a node that joins the running cluster, unless it exists. It is a copy of another node's, so
+     * Writes the folder of a node that joins the running cluster. It is a new copy of its region's first node's, so
      * that it has the operator's changes.
      *
      * @param region may be left out if there is only one
      */
-    public Path writeJoiningNode(String name, Optional<String> region, String host) throws IOException {
-        List<NodeYaml> nodes = nodes();
-        List<String> regions = seeds().stream().map(Member::region).distinct().toList();
+    public Member writeJoiningNode(String name, Optional<String> region, String host) throws IOException {
+        List<String> regions =
+                seeds().stream().map(node -> node.member().region()).distinct().toList();
         if (regions.isEmpty()) {
             throw new IllegalArgumentException(
-                    root + " has no node's folder: give the folder that 'meridian init' wrote");
+                    root + " has no node's folder: give the folder that 'meridian init' wrote with --folder");
         }
         if (region.map(given -> !regions.contains(given)).orElse(regions.size() > 1)) {
             throw new IllegalArgumentException("give one of these with --region: " + String.join(", ", regions));
         }
         Member wanted = new Member(name, region.orElse(regions.getFirst()), host, 0);
-        Path folder = root.resolve(name);
-        for (NodeYaml other : nodes) {
-            Member known = other.member();
-            if (known.name().equals(name)) {
-                if (other.isJoining()
-                        && known.host().equals(host)
-                        && known.region().equals(wanted.region())) {
-                    return folder;
-                }
-                throw new IllegalArgumentException("there is a node " + name + " already: choose another name");
-            }
-        }
-        if (List.of("certs", "secrets", "authority").contains(name)) {
-            throw new IllegalArgumentException("'" + name + "' cannot name a node: choose another name");
-        }
-        NodeYaml model = nodes.stream()
-                .filter(node -> !node.isJoining() && node.member().region().equals(wanted.region()))
+        NodeYaml model = seeds().stream()
+                .filter(node -> node.member().region().equals(wanted.region()))
                 .findFirst()
                 .orElseThrow();
-        Member node = ClusterSpec.placed(
-                wanted,
-                nodes.stream().map(NodeYaml::member).toList(),
-                model.member().offset());
+        Member node = placeJoining(wanted, model);
         Path source = root.resolve(model.member().name());
-        try (Stream<Path> secrets = Files.list(source.resolve("secrets"))) {
-            for (Path secret : secrets.toList()) {
-                create(folder.resolve("secrets").resolve(secret.getFileName()), Files.readString(secret));
+        Path folder = root.resolve(name);
+        for (String file : filesOf(source)) {
+            if (!List.of(CONFIG, "compose.yaml", "meridian.service").contains(file)
+                    && !file.matches("certs/(authority|" + model.member().name() + "(-key)?)\\.pem")) {
+                replace(folder.resolve(file), Files.readString(source.resolve(file)));
             }
         }
-        addCertificates(model.cluster(), node);
+        replaceCertificates(model.cluster(), node);
         addService(node, Files.exists(source.resolve("compose.yaml")) ? Platform.COMPOSE : Platform.SYSTEMD);
-        create(folder.resolve(CONFIG), model.forJoining(node));
-        return folder;
+        replace(folder.resolve(CONFIG), model.forJoining(node));
+        return node;
+    }
+
+    /** A node keeps the ports of an earlier token. */
+    private Member placeJoining(Member wanted, NodeYaml model) throws IOException {
+        String name = wanted.name();
+        List<Member> others = nodes().stream().map(NodeYaml::member).toList();
+        if (List.of("certs", "secrets", "authority").contains(name)
+                || seeds().stream().anyMatch(seed -> seed.member().name().equals(name))) {
+            throw new IllegalArgumentException("the name '" + name + "' is taken: choose another");
+        }
+        Optional<Member> earlier =
+                others.stream().filter(other -> other.name().equals(name)).findFirst();
+        if (earlier.filter(known ->
+                        !known.host().equals(wanted.host()) || !known.region().equals(wanted.region()))
+                .isPresent()) {
+            throw new IllegalArgumentException(
+                    "node " + name + " has another host or region: choose another name or, if it never joined, delete "
+                            + root.resolve(name));
+        }
+        return earlier.orElseGet(
+                () -> ClusterSpec.placed(wanted, others, model.member().offset()));
+    }
+
+    /** The files that make up a node's setup, relative to its folder. */
+    static List<String> filesOf(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder, 2)) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> folder.relativize(file).toString())
+                    .filter(NODE_FILE.asMatchPredicate())
+                    .sorted()
+                    .toList();
+        }
     }
 
     private List<NodeYaml> nodes() throws IOException {
@@ -240,13 +290,38 @@ public final class SetupFolder {
     private void addCertificates(String cluster, Member node) throws IOException {
         Path certs = root.resolve("certs");
         if (Files.notExists(certs.resolve(node.name() + ".pem"))) {
-            CertificateAuthority authority = authorityOf(cluster);
-            Set<String> hosts = new LinkedHashSet<>(List.of(node.host(), "localhost", "127.0.0.1"));
-            hosts.addAll(authority.commonHosts(List.of()));
-            authority.issue(node.name(), hosts);
+            issue(cluster, node);
         }
-        for (String name : List.of("authority.pem", node.name() + ".pem", node.name() + "-key.pem")) {
+        for (String name : certificatesOf(node)) {
             create(root.resolve(node.name()).resolve("certs").resolve(name), Files.readString(certs.resolve(name)));
+        }
+    }
+
+    private void replaceCertificates(String cluster, Member node) throws IOException {
+        issue(cluster, node);
+        for (String name : certificatesOf(node)) {
+            replace(
+                    root.resolve(node.name()).resolve("certs").resolve(name),
+                    Files.readString(root.resolve("certs").resolve(name)));
+        }
+    }
+
+    private static List<String> certificatesOf(Member node) {
+        return List.of("authority.pem", node.name() + ".pem", node.name() + "-key.pem");
+    }
+
+    private void issue(String cluster, Member node) throws IOException {
+        CertificateAuthority authority = authorityOf(cluster);
+        Set<String> hosts = new LinkedHashSet<>(List.of(node.host(), "localhost", "127.0.0.1"));
+        hosts.addAll(authority.commonHosts(List.of()));
+        authority.issue(node.name(), hosts);
+    }
+
+    /** Only for a copy of another file. */
+    private static void replace(Path file, String content) throws IOException {
+        if (!createPrivateFile(file, content)) {
+            Files.delete(file);
+            var _ = createPrivateFile(file, content);
         }
     }
 
@@ -297,7 +372,7 @@ public final class SetupFolder {
         return true;
     }
 
-    static Path createPrivateFolder(Path folder) throws IOException {
+    public static Path createPrivateFolder(Path folder) throws IOException {
         return Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }

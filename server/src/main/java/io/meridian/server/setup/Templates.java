@@ -29,23 +29,24 @@ final class Templates {
             List<Member> nodes = spec.members().stream()
                     .filter(member -> member.region().equals(region))
                     .toList();
-            regions.append("  %s:\n    nodes: %s\n    resp: %s\n    kafka: %s\n"
-                    .formatted(
-                            region,
-                            addresses(nodes, Member.PEER),
-                            addresses(nodes, Member.RESP),
-                            addresses(nodes, Member.KAFKA)));
-            Member first = nodes.getFirst();
-            Member shown = new Member(
-                    first.name(), region, spec.publicHosts().getOrDefault(region, first.host()), first.offset());
+            regions.append("  %s:\n    nodes: %s\n".formatted(region, addresses(nodes, Member.PEER)));
+            if (!spec.publicHosts().containsKey(region)) {
+                regions.append("    resp: %s\n    kafka: %s\n"
+                        .formatted(addresses(nodes, Member.RESP), addresses(nodes, Member.KAFKA)));
+            }
+            Member shown = spec.shownFor(region);
             urls.append("    ").append(urls(region, shown.at(Member.RESP), shown.at(Member.REST)));
         }
+        String kafka = spec.publicHosts().containsKey(node.region())
+                ? "kafka: {advertised-address: \""
+                        + spec.shownFor(node.region()).at(Member.KAFKA) + "\"}\n"
+                : "";
         return """
-            # Written by 'meridian init'. The nodes' files differ only in 'node' and 'listen'.
+            # Written by 'meridian init'. The nodes' files differ only above 'data'.
             cluster: "%s"
             node: "%s"
             listen: %s
-            data: data
+            %sdata: data
             data-beside-config: true
             # Keeps a node that has lost its data from starting an empty cluster.
             bootstrap: {marker-file: bootstrapped, deadline: "%s"}
@@ -63,11 +64,16 @@ final class Templates {
               # The addresses that clients are given. A name for all of a region's nodes survives the loss of one.
               regions:
             %s  # sign-in: {issuer: "https://login.example.com", client-id: meridian, client-secret-file: secrets/client-secret, domains: example.com}
-            # backup: {s3: {bucket: my-backups, region: us-east-1}, key-file: secrets/backup-key}
+            backup:
+              key-file: secrets/backup-key
+              accept-unencrypted: false
+              # Backups start once there is a target, which all nodes share:
+              # s3: {bucket: my-backups, region: us-east-1}
             """.formatted(
                         spec.cluster(),
                         node.name(),
                         flow(node.listen()),
+                        kafka,
                         deadline,
                         regions,
                         operator,
@@ -188,7 +194,8 @@ final class Templates {
               tls: {clients: required}
               operators:
                 admin: {token-sha256: "%s", role: admin}
-              # backup: {s3: {bucket: my-backups, region: us-east-1}, key-file: /run/meridian/tokens/backup-key}
+              # Backups start once you add a target, such as s3: {bucket: my-backups, region: us-east-1}.
+              backup: {key-file: /run/meridian/tokens/backup-key, accept-unencrypted: false}
               management:
                 token-key-file: /run/meridian/tokens/token-key
                 accounts:

@@ -200,6 +200,11 @@ public final class Certificates {
         return ofClientPorts.orElse(this).newest;
     }
 
+    /** Whether the certificate of the client ports is valid for a host name or address. */
+    public boolean showsClients(String host) {
+        return shownToClients().files().names(host);
+    }
+
     /** The configured CAs as PEM, if they sign what clients are shown, and the JDK's do not. */
     public Optional<String> privateCa() {
         return shownToClients().files().privateCa();

@@ -2,11 +2,13 @@
 package io.meridian.server.tls;
 
 import io.meridian.store.files.FileErrors;
+import io.netty.util.NetUtil;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -21,8 +23,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
@@ -210,6 +214,20 @@ final class PemFiles {
             throw new UncheckedIOException(impossible);
         }
         return Optional.of(text.toString());
+    }
+
+    /** Whether the certificate has a host among its alternative names, itself or by a wildcard. */
+    boolean names(String host) {
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        List<String> wanted =
+                address != null ? List.of(address.getHostAddress()) : List.of(host, host.replaceFirst("^[^.]+", "*"));
+        try {
+            return Stream.ofNullable(chain.getFirst().getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .anyMatch(name -> wanted.stream().anyMatch(String.valueOf(name.get(1))::equalsIgnoreCase));
+        } catch (CertificateException _) {
+            return false;
+        }
     }
 
     private boolean isTrustedBy(List<X509Certificate> roots) {

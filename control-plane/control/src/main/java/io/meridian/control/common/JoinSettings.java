@@ -13,8 +13,8 @@ import java.util.Optional;
  * @param isAfterLostDisk whether it replaces its own voters after finding that its disk was lost
  * @param accepts whether it accepts join requests from other nodes
  * @param initialState whether the cluster is known to exist already
- * @param markerFile written once the cluster has started
- * @param bootstrapDeadline after which the cluster is assumed to exist
+ * @param markerFile written once the cluster has started; empty if the operator has set the initial state
+ * @param bootstrapDeadline after which the cluster is assumed to exist; empty in the same case
  */
 public record JoinSettings(
         boolean requestsJoin,
@@ -37,12 +37,9 @@ public record JoinSettings(
     }
 
     /** Whether the node bootstraps a cluster when it has no data and no member responds. */
-    public boolean mayBootstrap() {
-        return isListed && initialState == InitialClusterState.NEW;
-    }
-
-    /** The same at a time, which may be past the deadline. */
-    public boolean mayBootstrapAt(Instant now) {
-        return mayBootstrap() && bootstrapDeadline.filter(now::isAfter).isEmpty();
+    public boolean mayBootstrap(Instant now) {
+        return isListed
+                && initialState == InitialClusterState.NEW
+                && bootstrapDeadline.filter(now::isAfter).isEmpty();
     }
 }

@@ -68,7 +68,7 @@ public final class Discovery {
         Optional<Topology> known = file.read()
                 .map(KnownTopology::topology)
                 .filter(stored ->
-                        stored.version() > 0 || config.join().mayBootstrapAt(clock.instant()) || bootstrap.hasData())
+                        stored.version() > 0 || config.join().mayBootstrap(clock.instant()) || bootstrap.hasData())
                 .map(stored -> stored.withAddressesOf(config.topology()));
         known = known.map(stored -> hasSelf(stored) ? checkRemoteRegions(stored, calls) : stored);
         if (known.filter(this::hasSelf).isEmpty()) {
@@ -143,7 +143,7 @@ public final class Discovery {
         }
         if (newest.isEmpty()) {
             // A member has no topology file until it has seen all groups serving.
-            boolean usesSeeds = config.join().mayBootstrapAt(clock.instant())
+            boolean usesSeeds = config.join().mayBootstrap(clock.instant())
                     || (config.join().isListed() && bootstrap.hasData());
             return usesSeeds ? Optional.of(new Found(seed(), false)) : Optional.empty();
         }

@@ -8,6 +8,7 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.List;
 
 /** Checks that a node could find its cluster after losing its disk, when it knows only the configured seeds. */
@@ -63,12 +64,11 @@ public final class SeedCheck {
      * @param isBootstrapped whether all groups have started; until then, empty nodes must be able to bootstrap
      *     theirs
      */
-    public static List<Finding> bootstrap(ControlConfig config, Topology now, boolean isBootstrapped) {
-        boolean isGuarded = config.join().markerFile().filter(Files::exists).isPresent()
-                || config.join().bootstrapDeadline().isPresent();
+    public static List<Finding> bootstrap(ControlConfig config, Topology now, boolean isBootstrapped, Instant time) {
+        boolean isMarked = config.join().markerFile().filter(Files::exists).isPresent();
         if (!isBootstrapped
-                || isGuarded
-                || !config.join().mayBootstrap()
+                || isMarked
+                || !config.join().mayBootstrap(time)
                 || now.nodes().size() == 1) {
             return List.of();
         }

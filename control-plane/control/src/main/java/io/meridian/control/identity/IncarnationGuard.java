@@ -104,7 +104,7 @@ public final class IncarnationGuard implements ClusterIdentity.RunningNode {
         if (refusals.size() < PEERS_MAX || refusals.containsKey(hello.getFromNode())) {
             refusals.put(hello.getFromNode(), new Refusal(reason, store.clock().nanos()));
         }
-        if (config.join().mayBootstrap() && mustStop(hello)) {
+        if (config.join().mayBootstrap(store.clock().instant()) && mustStop(hello)) {
             // At once, because closing the ports takes time.
             dispute(new Dispute(hello, reason));
         }
