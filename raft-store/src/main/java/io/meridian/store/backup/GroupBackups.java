@@ -104,7 +104,7 @@ public final class GroupBackups {
 
     /** Why the last backup could delete no expired one, if that was for lack of a key. */
     public Optional<String> missingKey() {
-        return missingKey;
+        return leaderWork == null ? Optional.empty() : missingKey;
     }
 
     private void recordLast(Backup backup) {

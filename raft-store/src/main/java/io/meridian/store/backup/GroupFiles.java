@@ -71,6 +71,11 @@ public final class GroupFiles {
         return groups;
     }
 
+    /** Whether these bytes begin as such a file does. */
+    public static boolean hasMagic(byte[] file) {
+        return file.length >= HEAD_BYTES && ByteBuffer.wrap(file).getLong() == MAGIC;
+    }
+
     static String folderOf(long incarnation) {
         return HexFormat.of().toHexDigits(incarnation) + "/";
     }

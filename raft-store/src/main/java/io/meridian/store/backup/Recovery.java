@@ -187,9 +187,7 @@ public final class Recovery {
                         "there is no " + goal.wanted() + " in " + files + earliest(found, goal) + damageIn(found)));
         Backup backup = reach.backup();
         Optional<UnusableException> unreadable = found.missingKey(other -> other != backup.incarnation());
-        if (unreadable.isPresent()
-                && goal.incarnations().isEmpty()
-                && goal.backup().isEmpty()) {
+        if (unreadable.isPresent() && goal.backup().isEmpty()) {
             throw UnusableException.ofMissingKey(
                     files + " has backups of another incarnation, which may be the right one. "
                             + unreadable.get().getMessage() + ". Or choose with --incarnation");
@@ -371,7 +369,9 @@ public final class Recovery {
             return false;
         }
         Inventory found = Inventory.read(files, goal.incarnations());
-        return found.best(_ -> true).isPresent()
+        // An unreadable backup may be an earlier one, so the recovery must name it.
+        return found.missingKey(_ -> true).isEmpty()
+                && found.best(_ -> true).isPresent()
                 && found.best(reach -> reach.backup().millis() <= goal.lastMillis())
                         .isEmpty();
     }

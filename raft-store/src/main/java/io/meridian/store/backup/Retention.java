@@ -4,6 +4,7 @@ package io.meridian.store.backup;
 import io.meridian.store.files.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +40,11 @@ final class Retention {
                             .orElse(horizon));
         }
         prune(files, found, newest.incarnation(), horizon, newest.millis());
+        List<UnusableException> missingKeys = new ArrayList<>();
         for (GroupFiles other : removed.groups()) {
             try {
                 Inventory left = Inventory.read(other);
+                left.missingKey(_ -> true).ifPresent(missingKeys::add);
                 Optional<Inventory.Coverage> last = left.best(_ -> true);
                 if (last.isPresent()) {
                     prune(other, left, last.get().backup().incarnation(), horizon, newest.millis());
@@ -49,6 +52,9 @@ final class Retention {
             } catch (IOException failed) {
                 LOG.warn("old backups stay in {} for now: {}", other, FileErrors.text(failed));
             }
+        }
+        if (!missingKeys.isEmpty()) {
+            throw missingKeys.getFirst();
         }
     }
 

@@ -14,6 +14,7 @@ import io.meridian.store.segment.LostSegments;
 import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,14 +51,14 @@ public final class SegmentUpload {
     private final SharedFiles<StoredSegment> shared;
     private final HeldSegments source;
     private final ProgressListener progressListener;
-    private final long uploader = Upload.newUploader();
+    private long uploader = Upload.newUploader();
     // The start of each segment that earlier backups have.
     private Map<SegmentName, StoredSegment> reusable = Map.of();
     // The earlier backups' copies that continue after a hole, by segment and list.
     private final Map<SegmentName, Map<String, StoredSegment>> withHoles = new HashMap<>();
-    // The segments of which an earlier key encrypts a copy, and those among them that reuse it.
-    private final Set<SegmentName> withOtherKey = new HashSet<>();
-    private final Set<SegmentName> rescued = new HashSet<>();
+    // The earlier backups' copies that have another key, and so are not reused.
+    private final Set<StoredSegment> withOtherKey = new HashSet<>();
+    private boolean reusesOwnList;
     private long sentBytes;
     private long totalBytes;
 
@@ -89,12 +91,51 @@ public final class SegmentUpload {
             return new Result(0, LostSegments.NONE);
         }
         Result result = store(list, wanted);
-        // The last copy of a record matters more than retiring a key.
-        result.lost().all().stream()
+        Set<String> present = withOtherKey.isEmpty() ? Set.of() : shared.names();
+        List<StoredSegment> lastCopies = result.lost().all().stream()
                 .map(lost -> new SegmentName(lost.database(), lost.segment().id()))
-                .filter(withOtherKey::contains)
-                .forEach(rescued::add);
-        return rescued.isEmpty() ? result : store(list, wanted);
+                .distinct()
+                .flatMap(name -> withOtherKey.stream()
+                        .filter(old -> old.name().equals(name)
+                                && old.pieces().stream().map(Piece::name).allMatch(present::contains))
+                        .max(Comparator.comparingLong(old ->
+                                old.pieces().stream().mapToLong(Piece::length).sum()))
+                        .stream())
+                .toList();
+        if (lastCopies.isEmpty()) {
+            return result;
+        }
+        copyToCurrentKey(list, lastCopies);
+        reusesOwnList = true;
+        uploader = Upload.newUploader();
+        return store(list, wanted);
+    }
+
+    /** Adds copies of segments that have an earlier key to the list, so that a rotation loses no record. */
+    private void copyToCurrentKey(String list, List<StoredSegment> originals) throws IOException {
+        long copier = Upload.newUploader();
+        List<StoredSegment> copies = originals.stream()
+                .map(old -> new StoredSegment(
+                        old.database(),
+                        old.uploads().stream()
+                                .map(upload -> upload.isHole() ? upload : new Upload(copier, upload.upTo()))
+                                .toList()))
+                .toList();
+        shared.writeList(
+                list,
+                Stream.concat(shared.readList(list).stream(), copies.stream()).toList());
+        for (int i = 0; i < copies.size(); i++) {
+            List<Piece> from = originals.get(i).pieces();
+            List<Piece> to = copies.get(i).pieces();
+            try {
+                for (int piece = 0; piece < from.size(); piece++) {
+                    progressListener.report("encrypting lost segments again", piece, from.size());
+                    shared.put(to.get(piece).name(), from.get(piece).read(shared));
+                }
+            } catch (UnusableException unusable) {
+                LOG.warn("an earlier backup's copy of a lost segment cannot be kept: {}", unusable.getMessage());
+            }
+        }
     }
 
     private Result store(String list, Map<SegmentName, Segment> wanted) throws IOException {
@@ -222,7 +263,9 @@ public final class SegmentUpload {
     private List<StoredSegment> claim(String list, Map<SegmentName, Segment> wanted) throws IOException {
         for (int attempt = 0; attempt < CLAIM_ATTEMPTS; attempt++) {
             Set<String> others = new HashSet<>(shared.lists());
-            others.remove(list);
+            if (!reusesOwnList) {
+                others.remove(list);
+            }
             reusable = reusableFrom(others, wanted);
             List<StoredSegment> claimed = new ArrayList<>();
             wanted.forEach((name, segment) -> {
@@ -282,10 +325,8 @@ public final class SegmentUpload {
             if (shared.hasCurrentKey(list)) {
                 return all;
             }
-            all.forEach(stored -> withOtherKey.add(stored.name()));
-            return all.stream()
-                    .filter(stored -> rescued.contains(stored.name()))
-                    .toList();
+            withOtherKey.addAll(all);
+            return List.of();
         } catch (UnusableException unusable) {
             LOG.info("the segments of an earlier backup are not reused: {}", unusable.getMessage());
             return List.of();

@@ -40,6 +40,8 @@ final class IncarnationsTest extends BackupFixture {
         target.ofMissingKey = GroupFiles.folderOf(1);
 
         refuses(RestorePoint.NEWEST, "needs another key");
+        refuses(RestorePoint.NEWEST.in(Set.of(99L)), "needs another key");
+        assertThat(Recovery.beginsAfter(files, at(history.agreedClockMillis()))).isFalse();
         recovers(RestorePoint.NEWEST.in(Set.of(2L)), second, second.appliedIndex());
     }
 

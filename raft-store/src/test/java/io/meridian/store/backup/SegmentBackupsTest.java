@@ -223,12 +223,15 @@ final class SegmentBackupsTest extends BackupFixture {
         produce(history, 1, 100);
         var _ = backUp(history);
         target.ofOldKey.addAll(target.list(""));
+        List<Path> oldPieces = named(PIECES);
         history.lostSegments.add(SegmentName.parse(lost).orElseThrow().id());
 
         Backup rotated = backUp(history);
 
         assertThat(rotated.lostSegments().all()).isEmpty();
-        assertThat(named(PIECES)).hasSize(3);
+        for (Path piece : oldPieces) {
+            Files.delete(piece);
+        }
         assertRestores(RestorePoint.ofBackup(rotated.id()), history.segmentFiles());
     }
 

@@ -12,6 +12,7 @@ import com.google.crypto.tink.streamingaead.AesGcmHkdfStreamingKey;
 import com.google.crypto.tink.streamingaead.PredefinedStreamingAeadParameters;
 import com.google.crypto.tink.streamingaead.StreamingAeadConfig;
 import com.google.crypto.tink.util.SecretBytes;
+import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.Target;
 import io.meridian.store.backup.UnusableException;
 import java.io.ByteArrayInputStream;
@@ -148,8 +149,10 @@ final class EncodedTarget implements Target {
         byte[] file = target.get(name);
         Head head = Head.of(name, file).orElse(null);
         if (!acceptsUnencrypted && (head == null || head.key() == NO_KEY)) {
-            throw UnusableException.ofMissingKey(
-                    name + " is damaged or not encrypted, and 'backup.accept-unencrypted' is false");
+            if (head == null && !GroupFiles.hasMagic(file)) {
+                throw damaged(name);
+            }
+            throw UnusableException.ofMissingKey(name + " is not encrypted, and 'backup.accept-unencrypted' is false");
         }
         if (head == null) {
             return file;

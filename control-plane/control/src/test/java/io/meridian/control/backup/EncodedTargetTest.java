@@ -114,10 +114,12 @@ final class EncodedTargetTest {
 
     @Test
     void unencryptedFilesCanBeRefused() throws IOException {
-        target(false, true).put("plain", new byte[100]);
+        new GroupFiles(target(false, true), "shop", "us/0").put("plain", CONTENT);
+        Files.write(folder.resolve("emptied"), new byte[0]);
+        assertThatThrownBy(() -> target(true, false, NEW).get("emptied")).hasMessageContaining("is damaged");
         target(true, true).put("compressed", new byte[100]);
 
-        for (String name : List.of("plain", "compressed")) {
+        for (String name : List.of("shop/us/0/plain", "compressed")) {
             assertThatThrownBy(() -> target(true, false, NEW).get(name))
                     .hasMessageContaining("backup.accept-unencrypted");
         }
