@@ -111,6 +111,7 @@ final class AccountApiIT {
 
         var _ = alice.post(MEMBER, member(team, "cy@example.com", "dev")).ok();
         var _ = alice.send("DELETE", MEMBER, member(team, "bob", "")).ok();
+        var _ = alice.post(MEMBER, member(team, "bob", "admin")).ok();
 
         assertThat(alice.get("/v2/invitations").ok()).isEmpty();
         var _ = alice.delete("/v2/team/" + team).ok();

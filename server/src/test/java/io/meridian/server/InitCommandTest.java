@@ -172,6 +172,12 @@ final class InitCommandTest {
         var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.1");
         // A second token has the later changes.
         Files.writeString(folder.resolve("us-1/fullchain.pem"), "added later");
+        Files.writeString(folder.resolve("us-1/personal.token"), "not for other nodes");
+        Path model = folder.resolve("us-1/node.yaml");
+        Files.writeString(
+                model,
+                Files.readString(model)
+                        .replace("tls: {", "tls: {client-ports: {certificate: fullchain.pem, key: fullchain.pem}, "));
         var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.1");
         Path written = folder.resolve("us-4");
         String authority = Files.readString(folder.resolve("certs/authority.pem"));
@@ -188,7 +194,7 @@ final class InitCommandTest {
         assertThat(filesIn(machine))
                 .isEqualTo(filesIn(written))
                 .containsEntry(Path.of("fullchain.pem"), "added later")
-                .doesNotContainKey(Path.of("certs/us-1-key.pem"));
+                .doesNotContainKeys(Path.of("certs/us-1-key.pem"), Path.of("personal.token"));
         NodeConfig config = load(machine, Map.of()).config();
         assertThat(config.limits().replyBytes()).isEqualTo(3 << 20);
         assertThat(config.listen().resp().port())
@@ -202,6 +208,8 @@ final class InitCommandTest {
     void aRenewalReachesTheFolderOfEveryNode() throws Exception {
         assertThat(init("--region", US)).isZero();
         var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.4");
+        Path edited = folder.resolve("us-1/node.yaml");
+        Files.writeString(edited, Files.readString(edited).replace("10.0.0.1:9092", "kafka-1.example.com:9092"));
         Map<Path, String> before = filesIn(folder);
 
         assertThat(Meridian.commandLine()
@@ -212,6 +220,8 @@ final class InitCommandTest {
                                 folder.resolve("us-1/node.yaml").toString()))
                 .isZero();
 
+        assertThat(Node.certificates(configOf("us-1")).orElseThrow().showsClients("kafka-1.example.com"))
+                .isTrue();
         for (String node : List.of("us-1", "us-4")) {
             Path certificate = Path.of(node, "certs", node + ".pem");
             assertThat(Files.readString(folder.resolve(certificate))).isNotEqualTo(before.get(certificate));

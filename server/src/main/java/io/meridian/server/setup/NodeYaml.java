@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -92,6 +93,38 @@ final class NodeYaml {
                 .filter(node -> node.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(file + " lacks its own node under 'regions'"));
+    }
+
+    /** The files in the node's folder that the configuration names, other than the node's own state. */
+    List<String> namedFiles() {
+        return root.entrySet().stream()
+                .filter(entry -> !List.of("bootstrap", "audit").contains(String.valueOf(entry.getKey())))
+                .flatMap(entry -> scalarsIn(entry.getValue()))
+                .map(text -> text.replaceFirst("^\\./", ""))
+                .filter(text ->
+                        SetupFolder.NODE_FILE.matcher(text).matches() && Files.isRegularFile(file.resolveSibling(text)))
+                .toList();
+    }
+
+    private static Stream<String> scalarsIn(Object value) {
+        return value instanceof Map<?, ?> section
+                ? section.values().stream().flatMap(NodeYaml::scalarsIn)
+                : Stream.of(String.valueOf(value));
+    }
+
+    /** The hosts under which clients are directed to this node. */
+    List<String> advertisedHosts() {
+        Member own = member();
+        return Stream.concat(
+                        Stream.of(shown().host()),
+                        Stream.of(
+                                        find("regions", own.region(), "resp", own.name()),
+                                        find("regions", own.region(), "kafka", own.name()),
+                                        find("kafka", "advertised-address"))
+                                .flatMap(Optional::stream)
+                                .map(address ->
+                                        HostPort.parse(address.toString()).host()))
+                .toList();
     }
 
     /** The node under the name that its region gives to clients. */

@@ -46,9 +46,10 @@ public final class SetupFolder {
     /** Long enough to copy the folders after a weekend; the marker file guards a cluster meanwhile. */
     private static final Duration BOOTSTRAP_WINDOW = Duration.ofDays(7);
 
-    /** What belongs to a node's setup, and not to its state. */
-    static final Pattern NODE_FILE =
-            Pattern.compile("(?!data/|bootstrapped$|.*\\.(log|out)$)\\w[\\w.-]*(/\\w[\\w.-]*)?");
+    /** A path that stays inside a node's folder. */
+    static final Pattern NODE_FILE = Pattern.compile("\\w[\\w.-]*(/\\w[\\w.-]*)*");
+
+    private static final String AUTHORITY = "certs/authority.pem";
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -165,9 +166,12 @@ public final class SetupFolder {
         }
         Path values = root.resolve("values.yaml");
         String regions = Templates.helmRegions(spec);
-        if (Files.exists(values) && !Files.readString(values).contains(regions)) {
+        if (Files.exists(values)
+                && !Stream.of(regions, "\"" + spec.account() + "\":", Templates.helmUrls(spec))
+                        .allMatch(Files.readString(values)::contains)) {
             throw new IllegalArgumentException(
-                    root + " has the values of a cluster with another name or other regions: choose another --out");
+                    root
+                            + " has the values of a cluster with another name, account or public host, or other regions: edit them, or choose another --out");
         }
         Path certs = root.resolve("certs");
         CertificateAuthority authority = authorityOf(spec.cluster());
@@ -224,12 +228,11 @@ public final class SetupFolder {
         Member node = placeJoining(wanted, model);
         Path source = root.resolve(model.member().name());
         Path folder = root.resolve(name);
-        for (String file : filesOf(source)) {
-            if (!List.of(CONFIG, "compose.yaml", "meridian.service").contains(file)
-                    && !file.matches("certs/(authority|" + model.member().name() + "(-key)?)\\.pem")) {
-                replace(folder.resolve(file), Files.readString(source.resolve(file)));
-            }
+        for (String file : model.namedFiles()) {
+            replace(folder.resolve(file), Files.readString(source.resolve(file)));
         }
+        // It has two CAs while one replaces the other.
+        replace(folder.resolve(AUTHORITY), Files.readString(source.resolve(AUTHORITY)));
         replaceCertificates(model.cluster(), node);
         addService(node, Files.exists(source.resolve("compose.yaml")) ? Platform.COMPOSE : Platform.SYSTEMD);
         replace(folder.resolve(CONFIG), model.forJoining(node));
@@ -259,13 +262,15 @@ public final class SetupFolder {
 
     /** The files that make up a node's setup, relative to its folder. */
     static List<String> filesOf(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder, 2)) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> folder.relativize(file).toString())
-                    .filter(NODE_FILE.asMatchPredicate())
-                    .sorted()
-                    .toList();
-        }
+        NodeYaml config = NodeYaml.read(folder.resolve(CONFIG));
+        return Stream.of(
+                        config.namedFiles().stream(),
+                        certificatesOf(config.member()).stream().map(name -> "certs/" + name),
+                        Stream.of("compose.yaml", "meridian.service", CONFIG))
+                .flatMap(names -> names)
+                .distinct()
+                .filter(name -> Files.exists(folder.resolve(name)))
+                .toList();
     }
 
     private List<NodeYaml> nodes() throws IOException {
@@ -300,9 +305,12 @@ public final class SetupFolder {
     private void replaceCertificates(String cluster, Member node) throws IOException {
         issue(cluster, node);
         for (String name : certificatesOf(node)) {
-            replace(
-                    root.resolve(node.name()).resolve("certs").resolve(name),
-                    Files.readString(root.resolve("certs").resolve(name)));
+            Path copy = root.resolve(node.name()).resolve("certs").resolve(name);
+            String content = Files.readString(root.resolve("certs").resolve(name));
+            // A file with further CAs stays.
+            if (Files.notExists(copy) || !Files.readString(copy).contains(content)) {
+                replace(copy, content);
+            }
         }
     }
 
@@ -314,6 +322,10 @@ public final class SetupFolder {
         CertificateAuthority authority = authorityOf(cluster);
         Set<String> hosts = new LinkedHashSet<>(List.of(node.host(), "localhost", "127.0.0.1"));
         hosts.addAll(authority.commonHosts(List.of()));
+        Path config = root.resolve(node.name()).resolve(CONFIG);
+        if (Files.exists(config)) {
+            hosts.addAll(NodeYaml.read(config).advertisedHosts());
+        }
         authority.issue(node.name(), hosts);
     }
 

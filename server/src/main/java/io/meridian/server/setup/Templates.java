@@ -170,7 +170,7 @@ final class Templates {
         return hosts;
     }
 
-    static String helmValues(ClusterSpec spec, String operator, String account, Instant deadline) {
+    static String helmUrls(ClusterSpec spec) {
         StringBuilder urls = new StringBuilder();
         for (String region : spec.hosts().keySet()) {
             Map<String, String> named = spec.publicHosts();
@@ -183,6 +183,11 @@ final class Templates {
                                     named.getOrDefault(region, "meridian-" + region + "-rest" + SERVICES),
                                     Member.REST)));
         }
+        return urls.toString();
+    }
+
+    static String helmValues(ClusterSpec spec, String operator, String account, Instant deadline) {
+        String urls = helmUrls(spec);
         return """
             # Written by 'meridian init'. All releases share these values, and each adds --set region=NAME.
             %sconsole: {enabled: true}

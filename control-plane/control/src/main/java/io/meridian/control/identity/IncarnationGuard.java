@@ -11,6 +11,7 @@ import io.meridian.store.files.FileErrors;
 import io.meridian.store.identity.ClusterIdentity;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,7 @@ public final class IncarnationGuard implements ClusterIdentity.RunningNode {
         if (refusals.size() < PEERS_MAX || refusals.containsKey(hello.getFromNode())) {
             refusals.put(hello.getFromNode(), new Refusal(reason, store.clock().nanos()));
         }
-        if (config.join().mayBootstrap(store.clock().instant()) && mustStop(hello)) {
+        if (config.join().mayBootstrap(Instant.ofEpochMilli(identity.createdMillis())) && mustStop(hello)) {
             // At once, because closing the ports takes time.
             dispute(new Dispute(hello, reason));
         }

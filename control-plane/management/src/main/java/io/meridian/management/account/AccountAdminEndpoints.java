@@ -19,6 +19,7 @@ import io.meridian.proto.AccountRecord;
 import io.meridian.proto.DatabaseRecord;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,7 @@ public final class AccountAdminEndpoints {
             if (wasDisabled || body.disabled()) {
                 // Also when it is enabled again, because a sign-in may have finished while it was being disabled.
                 directory.sessions().revokeAll(batch, name);
+                directory.dropInvitationsBy(batch, name, Optional.empty());
             }
             batch.markAsRevocation();
             batch.markAsRelease();
@@ -150,6 +152,7 @@ public final class AccountAdminEndpoints {
             }
             directory.keys().ownedBy(name).forEach(key -> ApiKeys.revoke(batch, key));
             directory.sessions().revokeAll(batch, name);
+            directory.dropInvitationsBy(batch, name, Optional.empty());
             trail.clear(batch, name);
             OwnerVersions.delete(batch, name);
             StoredAccounts.delete(batch, name);

@@ -99,6 +99,7 @@ public record Directory(
         keys.ownedBy(owner).filter(key -> key.getAccount().equals(account)).forEach(key -> ApiKeys.revoke(batch, key));
         Teams.write(batch, Teams.without(team, account));
         dropInvitation(batch, team.getId(), account);
+        dropInvitationsBy(batch, account, Optional.of(team.getId()));
         batch.markAsRevocation();
         batch.markAsRelease();
         call.audit(batch, owner, AuditAction.REMOVE_MEMBER, team.getId(), account);
@@ -108,6 +109,16 @@ public record Directory(
     void dropInvitation(RecordBatch batch, String team, String account) {
         invitations.read(batch, accounts.displayName(account).toLowerCase(Locale.ROOT)).stream()
                 .filter(invitation -> invitation.getTeam().equals(team))
+                .forEach(invitation -> Invitations.delete(batch, invitation));
+    }
+
+    /** Deletes the invitations that an account has issued to a team, or else all of them. */
+    void dropInvitationsBy(RecordBatch batch, String account, Optional<String> team) {
+        team.map(invitations::toTeam)
+                .orElseGet(invitations::open)
+                .filter(invitation -> invitation.getInviter().equals(account))
+                // Any others do not fit into the transaction, and are not in force.
+                .limit(2 * Invitations.OPEN_MAX)
                 .forEach(invitation -> Invitations.delete(batch, invitation));
     }
 

@@ -208,6 +208,9 @@ public final class TeamEndpoints {
                         "this member's role comes from a group at the identity provider: change it there");
             }
             directory.dropInvitation(batch, body.teamId(), member.getAccount());
+            if (!role.managesMembers()) {
+                directory.dropInvitationsBy(batch, member.getAccount(), Optional.of(body.teamId()));
+            }
             List<TeamMemberRecord> others =
                     Teams.without(found.team(), member.getAccount()).getMembersList();
             if (others.size() == found.team().getMembersCount()) {

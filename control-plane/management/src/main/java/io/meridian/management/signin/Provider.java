@@ -44,7 +44,6 @@ import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import io.meridian.http.HttpException;
 import io.meridian.management.api.ApiErrors;
-import io.meridian.management.api.ApiStatus;
 import io.meridian.management.identity.Account;
 import io.meridian.metadata.AccessToken;
 import java.io.IOException;
