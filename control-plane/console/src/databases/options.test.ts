@@ -30,7 +30,7 @@ test("surviving a region needs three regions, and the plan or an operator", () =
   const free: Plan = { name: "free", limits: {}, survive_max: "node", is_default: true };
   expect(survivalRefusal(REGIONS.slice(0, 2), undefined, true)).toContain("has 2");
   expect(survivalRefusal(REGIONS.slice(0, 3), { ...free, survive_max: "region" }, false)).toBeUndefined();
-  expect(survivalRefusal(REGIONS, free, false)).toContain("plan free");
+  expect(survivalRefusal(REGIONS, free, false)).toContain("plan Free");
   expect(survivalRefusal(REGIONS, free, true)).toBeUndefined();
 });
 
