@@ -381,6 +381,13 @@
         <groupId>com.google.crypto.tink</groupId>
         <artifactId>tink</artifactId>
         <version>1.24.0</version>
+        <exclusions>
+          <!-- Only its JSON keysets need this, and gRPC brings a newer version. -->
+          <exclusion>
+            <groupId>com.google.code.gson</groupId>
+            <artifactId>gson</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- OpenID Connect. Tests also verify the queue's signatures with the second. -->
       <dependency>
