@@ -46,7 +46,6 @@ nav:
       - docs/guides/kafka.md
       - docs/guides/edge.md
       - docs/guides/console.md
-      - docs/guides/sign-in.md
       - docs/guides/databases.md
       - docs/guides/survival.md
       - docs/guides/cold-values.md
@@ -64,6 +63,7 @@ nav:
       - Kubernetes, Compose and Debian: k8s/README.md
       - docs/operations.md
       - docs/operations/security.md
+      - docs/operations/sign-in.md
       - docs/operations/monitoring.md
       - docs/operations/capacity.md
       - docs/operations/members.md

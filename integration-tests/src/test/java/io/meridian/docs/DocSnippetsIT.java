@@ -177,12 +177,12 @@ final class DocSnippetsIT {
         assertThat(compared).isGreaterThanOrEqualTo(5);
     }
 
-    /** The README states a line's output in its comment. */
+    /** The README states a line's output in its comment. Blocks that start a cluster have their own tests. */
     @Test
     void theLinesOfTheReadmeWork() throws IOException {
         List<String> lines = Example.in("README.md").stream()
                 .filter(example ->
-                        example.language().equals("sh") && !example.code().contains("bin/meridian"))
+                        example.language().equals("sh") && !example.code().contains("meridian "))
                 .flatMap(example -> example.code().lines())
                 .toList();
         assertThat(lines).isNotEmpty();

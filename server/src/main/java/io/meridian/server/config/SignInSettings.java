@@ -42,7 +42,7 @@ final class SignInSettings {
             SECTION + ".issuer",
             new SettingType<>(
                     "an https URL without a query; http only on this machine", SignInSettings::parseIssuer, false),
-            "The OpenID Connect provider with which people [sign in](../guides/sign-in.md), exactly as it names itself.");
+            "The OpenID Connect provider with which people [sign in](../operations/sign-in.md), exactly as it names itself.");
     private static final Setting<String> NAME =
             TABLE.optional(SECTION + ".name", TEXT, "The provider's name in the console. If unset, the issuer's host.");
     private static final Setting<String> CLIENT_ID =
