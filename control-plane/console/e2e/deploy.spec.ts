@@ -94,6 +94,11 @@ test("the page's commands start a cluster, every snippet works over TLS, and a n
     const environment = `cat >.env <<'END'\n${await copy(page, "the .env file")}\nEND\n`;
     expect(await clients.curl(environment + (await copy(page, "the snippet"))), "kcat").toContain("hello");
 
+    const key = /#token=(\w+)/.exec(printed)?.[1] ?? "";
+    const create = `meridian database create second --url ${consoleOf(2)} --api-key ${key} --save-ca ca.pem`;
+    const saved = `${create} --cacert main/certs/authority.pem && cmp ca.pem main/certs/authority.pem`;
+    expect(await on("laptop", saved).output()).toContain("NODE_EXTRA_CA_CERTS=");
+
     const [issue = "", enter = ""] = block("join-token").trim().split("\n");
     const token = (await on("laptop", issue).output()).trim();
     nodes.push(on("127.0.0.4", enter.replace("TOKEN", token)));

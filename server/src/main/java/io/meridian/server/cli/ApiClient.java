@@ -68,6 +68,9 @@ final class ApiClient implements AutoCloseable {
     Optional<String> privateCa() throws StartException, InterruptedException {
         HttpResponse<String> response =
                 exchangeOnce(request("GET", "/v2/ca-certificate", null).build());
+        if (response.statusCode() == 429) {
+            throw failure(response);
+        }
         return response.statusCode() == 200
                 ? Optional.ofNullable(parse(response.body()).path("pem").textValue())
                 : Optional.empty();
