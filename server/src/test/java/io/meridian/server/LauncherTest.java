@@ -479,11 +479,11 @@ final class LauncherTest {
         Meridian.commandLine().getSubcommands().forEach((name, command) -> {
             CommandLine.Model.UsageMessageSpec usage = command.getCommandSpec().usageMessage();
             if (!usage.hidden()) {
-                expected.add(name.equals("help") ? "  help " : "  %-8s  %s".formatted(name, usage.description()[0]));
+                expected.add(name.equals("help") ? "  help " : "  %-10s  %s".formatted(name, usage.description()[0]));
             }
         });
         assertThat(expected)
-                .hasSize(9)
+                .hasSize(12)
                 .allSatisfy(line -> assertThat(result.output()).contains("\n" + line));
         assertThat(result.output()).startsWith("Usage: meridian COMMAND\n").contains("\n  test ", "\n  chaos ");
         Files.delete(tree.resolve("pom.xml"));
