@@ -14,12 +14,12 @@ import io.meridian.store.segment.LostSegments;
 import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -92,23 +92,53 @@ public final class SegmentUpload {
         }
         Result result = store(list, wanted);
         Set<String> present = withOtherKey.isEmpty() ? Set.of() : shared.names();
-        List<StoredSegment> lastCopies = result.lost().all().stream()
-                .map(lost -> new SegmentName(lost.database(), lost.segment().id()))
+        List<StoredSegment> lastCopies = new ArrayList<>();
+        for (SegmentName name : result.lost().all().stream()
+                .map(LostSegments.Lost::name)
                 .distinct()
-                .flatMap(name -> withOtherKey.stream()
-                        .filter(old -> old.name().equals(name)
-                                && old.pieces().stream().map(Piece::name).allMatch(present::contains))
-                        .max(Comparator.comparingLong(old ->
-                                old.pieces().stream().mapToLong(Piece::length).sum()))
-                        .stream())
-                .toList();
+                .toList()) {
+            fullestWithOtherKey(name, Objects.requireNonNull(wanted.get(name)), present)
+                    .ifPresent(lastCopies::add);
+        }
         if (lastCopies.isEmpty()) {
             return result;
         }
         copyToCurrentKey(list, lastCopies);
         reusesOwnList = true;
         uploader = Upload.newUploader();
-        return store(list, wanted);
+        Result rescued = store(list, wanted);
+        // For a moment, no list has named the copied pieces that follow a hole.
+        Set<String> stored = shared.names();
+        if (!shared.readList(list).stream()
+                .flatMap(segment -> segment.pieces().stream())
+                .allMatch(piece -> stored.contains(piece.name()))) {
+            throw new IOException("pieces that this backup has copied to the current key have been deleted");
+        }
+        return rescued;
+    }
+
+    /** Of the copies that have another key, and of their starts, the one with most of the segment's lost bytes. */
+    private Optional<StoredSegment> fullestWithOtherKey(SegmentName name, Segment segment, Set<String> present)
+            throws IOException {
+        List<Extent> lost =
+                source.lostRanges(name.database(), segment).orElse(Extents.NONE.gapsBefore(Checkpoint.endOf(segment)));
+        StoredSegment fullest = null;
+        long mostBytes = 0;
+        for (StoredSegment old : withOtherKey) {
+            for (int count = old.name().equals(name) ? old.uploads().size() : 0; count > 0; count--) {
+                StoredSegment start =
+                        new StoredSegment(old.database(), old.uploads().subList(0, count));
+                long bytes = bytesWithin(lost, start);
+                if (bytes > mostBytes
+                        && start.segment().length() <= segment.length()
+                        && start.pieces().stream().map(Piece::name).allMatch(present::contains)
+                        && isStartOf(segment, start)) {
+                    fullest = start;
+                    mostBytes = bytes;
+                }
+            }
+        }
+        return Optional.ofNullable(fullest);
     }
 
     /** Adds copies of segments that have an earlier key to the list, so that a rotation loses no record. */

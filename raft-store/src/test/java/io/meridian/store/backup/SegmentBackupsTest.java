@@ -236,6 +236,44 @@ final class SegmentBackupsTest extends BackupFixture {
     }
 
     @Test
+    void aKeyRotationKeepsTheValidCopyOfALostSegmentRatherThanALongerOneFromBeforeAFailover() throws IOException {
+        produce(history, 0, 100);
+        History survivor = history.upTo(history.appliedIndex());
+        produce(history, 0, 1_000);
+        var _ = backUp(history);
+        survivor.beginEpoch(1, 20);
+        produce(survivor, 0, 100);
+        var _ = backUp(survivor);
+        target.ofOldKey.addAll(target.list(""));
+        String file = survivor.segmentFiles().keySet().iterator().next();
+        survivor.lostSegments.add(SegmentName.parse(file).orElseThrow().id());
+
+        assertRestores(RestorePoint.ofBackup(backUp(survivor).id()), survivor.segmentFiles());
+    }
+
+    @Test
+    void aBackupFailsIfAnotherNodePrunesWhatItHasCopiedToTheNewKey() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            produce(history, 0, 100);
+        }
+        String file = history.segmentFiles().keySet().iterator().next();
+        long id = SegmentName.parse(file).orElseThrow().id();
+        history.lostBatches.add(new History.LostBatch(id, 0));
+        Backup old = backUp(history);
+        target.ofOldKey.addAll(target.list(""));
+        history.lostBatches.add(new History.LostBatch(id, 2));
+        target.beforePut = _ -> {
+            try {
+                var _ = StoredSegment.ofGroup(files, old.incarnation()).deleteUnused();
+            } catch (IOException failed) {
+                throw new AssertionError(failed);
+            }
+        };
+
+        assertThatThrownBy(() -> backUp(history)).hasMessageContaining("have been deleted");
+    }
+
+    @Test
     void aPartlyLostSegmentKeepsWhatAnyNodeOrAnEarlierBackupHas() throws IOException {
         produce(history, 0, 100);
         var _ = backUp(history);
