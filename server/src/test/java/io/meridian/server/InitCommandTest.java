@@ -205,6 +205,36 @@ final class InitCommandTest {
     }
 
     @Test
+    void aJoiningNodesCertificateHasItsRegionsNameButNoOtherNodesAddress() throws Exception {
+        assertThat(init("--region", US)).isZero();
+        Path model = folder.resolve("us-1/node.yaml");
+        SetupFolder setup = new SetupFolder(folder);
+        var _ = setup.renewCertificates(List.of());
+        assertThat(Node.certificates(configOf("us-2")).orElseThrow().showsClients("10.0.0.1"))
+                .isFalse();
+        Files.writeString(model, Files.readString(model).replace("https://10.0.0.1:", "https://db.example.com:"));
+
+        var _ = setup.writeJoiningNode("us-4", Optional.empty(), "10.0.0.4");
+
+        assertThat(Node.certificates(configOf("us-4")).orElseThrow().showsClients("db.example.com"))
+                .isTrue();
+    }
+
+    @Test
+    void aJoiningNodeNeverGetsAnotherNodesKey() throws Exception {
+        assertThat(init("--region", US)).isZero();
+        Path model = folder.resolve("us-1/node.yaml");
+        Files.writeString(
+                model,
+                Files.readString(model)
+                        .replace("folder: certs", "certificate: certs/us-1.pem, key: certs/us-1-key.pem"));
+
+        assertThatThrownBy(() -> new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.4"))
+                .hasMessageContaining("tls.key");
+        assertThat(folder.resolve("us-4")).doesNotExist();
+    }
+
+    @Test
     void aRenewalReachesTheFolderOfEveryNode() throws Exception {
         assertThat(init("--region", US)).isZero();
         var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.4");

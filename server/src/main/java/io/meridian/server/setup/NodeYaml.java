@@ -83,6 +83,10 @@ final class NodeYaml {
         return find("join", "address").isPresent();
     }
 
+    boolean namesOwnKey() {
+        return find("tls", "key").isPresent();
+    }
+
     /** The node whose file this is. */
     Member member() {
         String name = text("node");
@@ -112,7 +116,7 @@ final class NodeYaml {
                 : Stream.of(String.valueOf(value));
     }
 
-    /** The hosts under which clients are directed to this node. */
+    /** The hosts under which clients are directed to this node, except those that identify a listed node to peers. */
     List<String> advertisedHosts() {
         Member own = member();
         return Stream.concat(
@@ -124,6 +128,7 @@ final class NodeYaml {
                                 .flatMap(Optional::stream)
                                 .map(address ->
                                         HostPort.parse(address.toString()).host()))
+                .filter(host -> listed().stream().map(Member::host).noneMatch(host::equals))
                 .toList();
     }
 

@@ -225,6 +225,11 @@ public final class SetupFolder {
                 .filter(node -> node.member().region().equals(wanted.region()))
                 .findFirst()
                 .orElseThrow();
+        if (model.namesOwnKey()) {
+            throw new IllegalArgumentException(
+                    "node " + model.member().name()
+                            + " sets tls.key, which no other node may have: write the new node's folder by hand, or use tls.folder");
+        }
         Member node = placeJoining(wanted, model);
         Path source = root.resolve(model.member().name());
         Path folder = root.resolve(name);
@@ -233,9 +238,10 @@ public final class SetupFolder {
         }
         // It has two CAs while one replaces the other.
         replace(folder.resolve(AUTHORITY), Files.readString(source.resolve(AUTHORITY)));
+        // The certificate takes its names from the configuration.
+        replace(folder.resolve(CONFIG), model.forJoining(node));
         replaceCertificates(model.cluster(), node);
         addService(node, Files.exists(source.resolve("compose.yaml")) ? Platform.COMPOSE : Platform.SYSTEMD);
-        replace(folder.resolve(CONFIG), model.forJoining(node));
         return node;
     }
 
