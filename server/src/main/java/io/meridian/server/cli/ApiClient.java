@@ -65,10 +65,10 @@ final class ApiClient implements AutoCloseable {
     /**
      * The PEM certificate of the cluster's private CA. A cluster without TLS, or of an earlier version, offers none.
      */
-    Optional<String> privateCa() throws StartException, InterruptedException {
+    Optional<String> privateCa(boolean isRequired) throws StartException, InterruptedException {
         HttpResponse<String> response =
                 exchangeOnce(request("GET", "/v2/ca-certificate", null).build());
-        if (response.statusCode() == 429) {
+        if (isRequired && response.statusCode() == 429) {
             throw failure(response);
         }
         return response.statusCode() == 200

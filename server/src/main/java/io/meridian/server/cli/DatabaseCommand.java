@@ -74,7 +74,7 @@ public final class DatabaseCommand implements Runnable {
         /** It comes first, so that a failure changes nothing and loses no token. */
         @Override
         void prepare(ApiClient api) throws StartException, InterruptedException {
-            Optional<String> pem = api.privateCa();
+            Optional<String> pem = api.privateCa(caFile != null);
             hasPrivateCa = pem.isPresent();
             if (caFile == null || pem.isEmpty()) {
                 return;
