@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // People, teams and accounts, on a single server from `meridian init`.
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
@@ -22,6 +22,7 @@ let folder: string;
 let origin: string;
 let provider: Awaited<ReturnType<typeof startProvider>>;
 let node: ReturnType<typeof start>;
+let serve: () => Promise<void>;
 
 test.use({ ignoreHTTPSErrors: true });
 
@@ -37,8 +38,11 @@ test.beforeAll(async () => {
     domains: "example.com",
     groups: { ops: { group: "/Platform Ops", "operator-role": "admin" }, web: { team: "Web" } },
   });
-  node = start("meridian server --config main/local-1/node.yaml", options);
-  await awaitReady(PORTS.admin + offset, node.text);
+  serve = async () => {
+    node = start("meridian server --config main/local-1/node.yaml", options);
+    await awaitReady(PORTS.admin + offset, node.text);
+  };
+  await serve();
 });
 
 test.afterAll(async () => {
@@ -203,4 +207,22 @@ test("groups and invitations give teams and roles, and an operator takes access 
   for (const token of [ops, `${ops}.operator`, teamKey]) {
     expect((await call(page, token, "/account")).status).toBe(401);
   }
+});
+
+// It comes last, because it leaves the node with short sessions.
+test("a session outlasts a restart, and expires after its lifetime @long", async ({ page }) => {
+  test.setTimeout(300_000);
+  const status = async (token: string) => (await call(page, token, "/account")).status;
+  const lasting = await signIn(page, origin, "ada");
+  await node.stop();
+  const file = join(folder, "main/local-1/node.yaml");
+  writeFileSync(file, readFileSync(file, "utf8").replace("sign-in: {", '$&"session-lifetime":"20s",'));
+  await serve();
+
+  const brief = await signIn(page, origin, "ada");
+  expect(await status(brief)).toBe(200);
+  await expect.poll(() => status(brief), { timeout: 60_000 }).toBe(401);
+  await link(page, "Account");
+  await expect(page.getByText("Your session has ended")).toBeVisible();
+  expect(await status(lasting)).toBe(200);
 });
