@@ -14,6 +14,7 @@ import io.meridian.store.segment.LostSegments;
 import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -58,7 +59,8 @@ public final class SegmentUpload {
     private final Map<SegmentName, Map<String, StoredSegment>> withHoles = new HashMap<>();
     // The earlier backups' copies that have another key, and so are not reused.
     private final Set<StoredSegment> withOtherKey = new HashSet<>();
-    private boolean reusesOwnList;
+    // Such copies under the current key. The list names them until its last version, so that no node prunes them.
+    private List<StoredSegment> copies = List.of();
     private long sentBytes;
     private long totalBytes;
 
@@ -104,17 +106,8 @@ public final class SegmentUpload {
             return result;
         }
         copyToCurrentKey(list, lastCopies);
-        reusesOwnList = true;
         uploader = Upload.newUploader();
-        Result rescued = store(list, wanted);
-        // For a moment, no list has named the copied pieces that follow a hole.
-        Set<String> stored = shared.names();
-        if (!shared.readList(list).stream()
-                .flatMap(segment -> segment.pieces().stream())
-                .allMatch(piece -> stored.contains(piece.name()))) {
-            throw new IOException("pieces that this backup has copied to the current key have been deleted");
-        }
-        return rescued;
+        return store(list, wanted);
     }
 
     /** Of the copies that have another key, and of their starts, the one with most of the segment's lost bytes. */
@@ -144,16 +137,14 @@ public final class SegmentUpload {
     /** Adds copies of segments that have an earlier key to the list, so that a rotation loses no record. */
     private void copyToCurrentKey(String list, List<StoredSegment> originals) throws IOException {
         long copier = Upload.newUploader();
-        List<StoredSegment> copies = originals.stream()
+        copies = originals.stream()
                 .map(old -> new StoredSegment(
                         old.database(),
                         old.uploads().stream()
                                 .map(upload -> upload.isHole() ? upload : new Upload(copier, upload.upTo()))
                                 .toList()))
                 .toList();
-        shared.writeList(
-                list,
-                Stream.concat(shared.readList(list).stream(), copies.stream()).toList());
+        shared.writeList(list, withCopies(shared.readList(list)));
         for (int i = 0; i < copies.size(); i++) {
             List<Piece> from = originals.get(i).pieces();
             List<Piece> to = copies.get(i).pieces();
@@ -166,6 +157,10 @@ public final class SegmentUpload {
                 LOG.warn("an earlier backup's copy of a lost segment cannot be kept: {}", unusable.getMessage());
             }
         }
+    }
+
+    private List<StoredSegment> withCopies(Collection<StoredSegment> listed) {
+        return Stream.concat(listed.stream(), copies.stream()).toList();
     }
 
     private Result store(String list, Map<SegmentName, Segment> wanted) throws IOException {
@@ -185,6 +180,9 @@ public final class SegmentUpload {
             } catch (LostSegmentException _) {
                 sendIntactRanges(list, listed, stored);
             }
+        }
+        if (!copies.isEmpty()) {
+            shared.writeList(list, List.copyOf(listed.values()));
         }
         List<LostSegments.Lost> lost = new ArrayList<>();
         wanted.forEach((name, segment) -> {
@@ -210,7 +208,7 @@ public final class SegmentUpload {
                     source.lostRanges(whole.database(), whole.segment()).orElse(null);
             if (lost == null) {
                 listed.remove(whole.name());
-                shared.writeList(list, List.copyOf(listed.values()));
+                shared.writeList(list, withCopies(listed.values()));
                 return;
             }
             var rescue = fullestCopy(whole, lost, start);
@@ -219,7 +217,7 @@ public final class SegmentUpload {
             StoredSegment partial = new StoredSegment(whole.database(), around(lost, known, whole.segment()));
             listed.put(whole.name(), partial);
             Set<String> reusedLists = rescue.map(copy -> Set.of(copy.getKey())).orElse(Set.of());
-            if (!shared.claim(list, List.copyOf(listed.values()), reusedLists)) {
+            if (!shared.claim(list, withCopies(listed.values()), reusedLists)) {
                 throw new IOException("a backup whose segments this one would reuse has been deleted");
             }
             try {
@@ -293,7 +291,7 @@ public final class SegmentUpload {
     private List<StoredSegment> claim(String list, Map<SegmentName, Segment> wanted) throws IOException {
         for (int attempt = 0; attempt < CLAIM_ATTEMPTS; attempt++) {
             Set<String> others = new HashSet<>(shared.lists());
-            if (!reusesOwnList) {
+            if (copies.isEmpty()) {
                 others.remove(list);
             }
             reusable = reusableFrom(others, wanted);
@@ -302,7 +300,7 @@ public final class SegmentUpload {
                 StoredSegment known = reusable.get(name);
                 claimed.add(completed(name.database(), known == null ? List.of() : known.uploads(), segment));
             });
-            if (shared.claim(list, claimed, others)) {
+            if (shared.claim(list, withCopies(claimed), others)) {
                 return claimed;
             }
         }

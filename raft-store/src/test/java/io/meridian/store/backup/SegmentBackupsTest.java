@@ -252,7 +252,7 @@ final class SegmentBackupsTest extends BackupFixture {
     }
 
     @Test
-    void aBackupFailsIfAnotherNodePrunesWhatItHasCopiedToTheNewKey() throws IOException {
+    void anotherNodeNeverPrunesWhatABackupHasCopiedToTheNewKey() throws IOException {
         for (int i = 0; i < 4; i++) {
             produce(history, 0, 100);
         }
@@ -270,7 +270,12 @@ final class SegmentBackupsTest extends BackupFixture {
             }
         };
 
-        assertThatThrownBy(() -> backUp(history)).hasMessageContaining("have been deleted");
+        Backup rotated = backUp(history);
+
+        byte[] expected =
+                history.segmentFiles().getOrDefault(file, Bytes.EMPTY).toArray().clone();
+        Arrays.fill(expected, 0, expected.length / 4, (byte) 0);
+        assertRestores(RestorePoint.ofBackup(rotated.id()), Map.of(file, Bytes.of(expected)));
     }
 
     @Test
