@@ -220,14 +220,12 @@ final class InitCommandTest {
                 .isTrue();
     }
 
-    @Test
-    void aJoiningNodeNeverGetsAnotherNodesKey() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"tls: {key: certs/us-1-key.pem}", "tls.key: certs/us-1-key.pem"})
+    void aJoiningNodeNeverGetsAnotherNodesKey(String setting) throws Exception {
         assertThat(init("--region", US)).isZero();
         Path model = folder.resolve("us-1/node.yaml");
-        Files.writeString(
-                model,
-                Files.readString(model)
-                        .replace("folder: certs", "certificate: certs/us-1.pem, key: certs/us-1-key.pem"));
+        Files.writeString(model, Files.readString(model).replaceFirst("(?m)^tls: .*", setting));
 
         assertThatThrownBy(() -> new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.4"))
                 .hasMessageContaining("tls.key");

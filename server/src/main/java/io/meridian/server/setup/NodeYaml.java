@@ -84,7 +84,7 @@ final class NodeYaml {
     }
 
     boolean namesOwnKey() {
-        return find("tls", "key").isPresent();
+        return find("tls", "key").or(() -> find("tls.key")).isPresent();
     }
 
     /** The node whose file this is. */
