@@ -222,7 +222,6 @@ test("a session outlasts a restart, and expires after its lifetime @long", async
   const brief = await signIn(page, origin, "ada");
   expect(await status(brief)).toBe(200);
   await expect.poll(() => status(brief), { timeout: 60_000 }).toBe(401);
-  await link(page, "Account");
   await expect(page.getByText("Your session has ended")).toBeVisible();
   expect(await status(lasting)).toBe(200);
 });

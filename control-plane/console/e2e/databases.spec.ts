@@ -58,7 +58,7 @@ test("the server searches and pages the list, which wakes no database @long", as
   await page.getByRole("searchbox").fill(prefix.toUpperCase());
   await expect(page.getByText("1–25 of 26", { exact: true })).toBeVisible();
   const row = page.getByRole("row").filter({ hasText: HTML });
-  await expect(row).toContainText(/Asleep.*us-east.*eu-west.*\d B.*Pay as you go.*demo/);
+  await expect(row).toContainText(/Asleep.*us-east.*eu-west.*\d KiB.*Pay as you go.*demo/);
   await screenshots(page, "databases");
   await page.getByRole("button", { name: "Next page" }).click();
   await expect(page.getByRole("rowheader")).toHaveCount(1);
