@@ -81,7 +81,7 @@ public final class ManagementApi {
         Accounts accounts = new Accounts(config.accounts(), store);
         AuditTrail trail = new AuditTrail(
                 store, config.limits().auditEntries(), node.records().clock()::instant);
-        this.directory = new Directory(store, accounts, config.limits());
+        this.directory = new Directory(store, accounts, config.limits(), operators);
         this.lookup = new DatabaseLookup(databases);
         Principals principals =
                 new Principals(accounts, operators, directory.keys(), directory.teams(), directory.sessions());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.account;
 
+import io.meridian.control.operation.Operator;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.management.api.ApiCall;
@@ -20,6 +21,7 @@ import io.meridian.management.identity.TeamRole;
 import io.meridian.management.identity.Teams;
 import io.meridian.proto.InvitationRecord;
 import io.meridian.proto.TeamRecord;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +35,9 @@ public record Directory(
         Sessions sessions,
         Invitations invitations,
         OwnerVersions versions,
-        OwnerLimits limits) {
-    public Directory(RecordStore store, Accounts accounts, OwnerLimits limits) {
+        OwnerLimits limits,
+        List<Operator> operators) {
+    public Directory(RecordStore store, Accounts accounts, OwnerLimits limits, List<Operator> operators) {
         this(
                 store,
                 accounts,
@@ -43,7 +46,8 @@ public record Directory(
                 new Sessions(store),
                 new Invitations(store),
                 new OwnerVersions(store),
-                limits);
+                limits,
+                List.copyOf(operators));
     }
 
     /** A team, with the caller's role in it. */
@@ -126,7 +130,10 @@ public record Directory(
     public boolean isInForce(InvitationRecord invitation) {
         String inviter = invitation.getInviter();
         if (inviter.isEmpty()) {
-            return true;
+            return operators.stream()
+                    .map(Principal::ofOperator)
+                    .anyMatch(operator ->
+                            !operator.isReadOnly() && operator.actor().equals(invitation.getInvitedBy()));
         }
         if (invitation.getByOperator()) {
             return accounts.stored()

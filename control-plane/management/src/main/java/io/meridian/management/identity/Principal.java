@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import io.meridian.control.operation.Operation;
+import io.meridian.control.operation.Operator;
 import io.meridian.http.Peer;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.common.Access;
@@ -50,6 +52,13 @@ public record Principal(
     /** A person who has signed in, and acts on its own databases. */
     public static Principal ofSession(String account) {
         return new Principal(Kind.ACCOUNT, account, account, TeamRole.OWNER, false, SESSION);
+    }
+
+    /** An operator of the configuration. */
+    public static Principal ofOperator(Operator operator) {
+        boolean isReadOnly = operator.role() != Operation.Role.ADMIN;
+        return new Principal(
+                Kind.OPERATOR, operator.name(), Owners.OPERATORS, TeamRole.OWNER, isReadOnly, "OPERATOR_TOKEN");
     }
 
     public boolean isSession() {

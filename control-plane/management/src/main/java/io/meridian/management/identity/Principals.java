@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
-import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Operator;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.AccountRecord;
@@ -104,13 +103,7 @@ public final class Principals {
         return Optional.ofNullable(operators.get(credential.secret()))
                 .filter(operator ->
                         credential.name().map(operator.name()::equals).orElse(true))
-                .map(operator -> new Principal(
-                        Principal.Kind.OPERATOR,
-                        operator.name(),
-                        Owners.OPERATORS,
-                        TeamRole.OWNER,
-                        operator.role() != Operation.Role.ADMIN,
-                        "OPERATOR_TOKEN"));
+                .map(Principal::ofOperator);
     }
 
     private static boolean isNamed(Account account, Credential credential) {
