@@ -11,6 +11,7 @@ import io.meridian.control.doctor.RecentAudit;
 import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.doctor.SegmentCheck;
 import io.meridian.control.doctor.TimeCheck;
+import io.meridian.management.signin.SignInConfig;
 import io.meridian.metadata.Catalog;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.trace.Tracer;
@@ -33,6 +34,13 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
         Store store = serving.store();
         Catalog catalog = serving.router().catalog();
         doctor.reportEdges(serving.router().edges().registry());
+        if (config.management().listen().isPresent()) {
+            doctor.reportSignInRules(config.management()
+                    .api()
+                    .signIn()
+                    .map(SignInConfig::fingerprint)
+                    .orElse("none"));
+        }
         doctor.check("the disk", () -> MachineChecks.disk(store));
         doctor.check("disk latency", () -> MachineChecks.syncs(store, config.data()));
         doctor.check("lost writes", () -> MachineChecks.setAside(config.data().resolve(NodeDirectory.STORE)));

@@ -60,6 +60,7 @@ final class Diagnosis {
             }
         }
         SharedStorageCheck.finding(diagnostics.reports()).ifPresent(all::add);
+        SignInCheck.finding(diagnostics.reports()).ifPresent(all::add);
         all.addAll(new SurvivalCheck(diagnostics).findings());
         VoteBalancer votes = new VoteBalancer(diagnostics.topology());
         for (Region region : diagnostics.topology().regions()) {

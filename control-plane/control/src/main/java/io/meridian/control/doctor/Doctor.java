@@ -69,6 +69,7 @@ public final class Doctor {
 
     private volatile Supplier<Optional<Finding>> memory = Optional::empty;
     private volatile Supplier<List<Database>> databases = List::of;
+    private volatile String signInRules = "";
 
     public Doctor(String self, String version, RecentAudit audit, NodeClock clock) {
         this.checks = new Checks(clock);
@@ -106,6 +107,11 @@ public final class Doctor {
      */
     public void reportBackupStorage(Supplier<BackupStorage> storage) {
         backupStorage = storage;
+    }
+
+    /** Includes a short text in its diagnostics, which must be equal on all nodes that serve the management API. */
+    public void reportSignInRules(String fingerprint) {
+        signInRules = fingerprint;
     }
 
     /** Includes the edges that probe this node in its diagnostics, until the node stops serving. */
@@ -233,6 +239,7 @@ public final class Doctor {
                 .setLevelKnown(vitals.levels().known())
                 .setLevelAllowed(vitals.levels().allowed())
                 .setMemoryProblem(memory.get().map(Finding::problem).orElse(""))
+                .setSignInRules(signInRules)
                 .setDiskHangs(vitals.diskHangs())
                 .build();
     }

@@ -135,6 +135,17 @@ final class DiagnosisTest {
                 .endsWith(": /saved on eu-1, us-1; /saved on us-2; none on us-3");
     }
 
+    @Test
+    void onlyNodesWithAConsoleMustHaveTheSameSignInRules() {
+        cluster.node("us-1", node -> node.setSignInRules("1f")).node("us-2", node -> node.setSignInRules("1f"));
+        assertThat(problems(cluster)).isEmpty();
+
+        cluster.node("eu-1", node -> node.setSignInRules("none"));
+
+        assertThat(Diagnosis.findings(cluster.diagnostics()).getFirst().problem())
+                .endsWith("different sign-in rules: none on eu-1; 1f on us-1, us-2");
+    }
+
     private static BackupStorage storage(String mark, String... seen) {
         return BackupStorage.newBuilder()
                 .setName("/saved")

@@ -2,12 +2,14 @@
 package io.meridian.management.signin;
 
 import io.meridian.management.identity.TeamRole;
+import io.meridian.metadata.AccessToken;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * The identity provider, and who may sign in through it.
@@ -45,6 +47,19 @@ public record SignInConfig(
         return "https".equals(url.getScheme())
                 ? !host.isEmpty()
                 : "http".equals(url.getScheme()) && host.matches("localhost|\\[::1]|127(\\.[0-9]+){3}");
+    }
+
+    /** Equal for configurations that admit the same people with the same rights. It reveals no secret. */
+    public String fingerprint() {
+        List<Object> rules = List.of(
+                issuer,
+                new TreeSet<>(scopes),
+                groupsClaim,
+                new TreeSet<>(domains),
+                groups.stream().map(Group::toString).sorted().toList(),
+                teamInvitationsAdmit,
+                sessionLifetime);
+        return AccessToken.of(rules.toString()).sha256().substring(0, 8);
     }
 
     /** Omits the secret. */
