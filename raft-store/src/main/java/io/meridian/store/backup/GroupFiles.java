@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -117,6 +118,16 @@ public final class GroupFiles {
             return target.hasCurrentKey(folder + name);
         } catch (NoSuchFileException _) {
             throw new UnusableException(folder + name + " is missing");
+        }
+    }
+
+    /** The error of a file that cannot be read because this node lacks its key. */
+    Optional<String> missingKey(String name) throws IOException {
+        try {
+            var _ = get(name);
+            return Optional.empty();
+        } catch (UnusableException unusable) {
+            return Optional.ofNullable(unusable.getMessage()).filter(_ -> unusable.lacksKey());
         }
     }
 

@@ -226,6 +226,37 @@ public final class Inventory {
                 .findFirst();
     }
 
+    /**
+     * By backup: the error of the first archived segment after it whose key this node lacks. A key changes only with
+     * the leader, so this reads only the first and the last segment of each term.
+     */
+    public Map<String, String> missingArchiveKeys(GroupFiles files) throws IOException {
+        Map<ArchiveSegment, Optional<String>> errors = new HashMap<>();
+        Map<String, String> byBackup = new TreeMap<>();
+        for (Coverage reach : coverages()) {
+            Backup backup = reach.backup();
+            List<ArchiveSegment> needed = archive(backup.incarnation()).slices(backup.position(), reach.end()).stream()
+                    .map(Archive.Slice::segment)
+                    .toList();
+            for (int i = 0; i < needed.size(); i++) {
+                ArchiveSegment segment = needed.get(i);
+                boolean isInner = i > 0
+                        && i + 1 < needed.size()
+                        && needed.get(i - 1).last().term()
+                                == needed.get(i + 1).last().term();
+                if (isInner) {
+                    continue;
+                }
+                if (!errors.containsKey(segment)) {
+                    errors.put(segment, files.missingKey(segment.name()));
+                }
+                errors.getOrDefault(segment, Optional.empty())
+                        .ifPresent(error -> byBackup.putIfAbsent(backup.id(), error));
+            }
+        }
+        return byBackup;
+    }
+
     /** What is wrong with the other backups, by id. */
     public Map<String, String> damaged() {
         return new TreeMap<>(damaged);

@@ -23,6 +23,22 @@ final class IncarnationsTest extends BackupFixture {
     }
 
     @Test
+    void anArchiveThatNeedsAMissingKeyIsNamed() throws IOException {
+        Leader leader = new Leader(history);
+        for (int i = 0; i < 4; i++) {
+            leader.write(5);
+        }
+        Inventory found = Inventory.read(files);
+        assertThat(found.missingArchiveKeys(files)).isEmpty();
+
+        target.ofMissingKey = "-" + reaches().getFirst().end().index() + "-";
+
+        assertThat(found.missingArchiveKeys(files)
+                        .get(reaches().getFirst().backup().id()))
+                .contains("/log/", "needs another key");
+    }
+
+    @Test
     void aRestoreRefusesToGuessAndFollowsTheChoice() throws IOException {
         var _ = backUpBoth(new Origin(0, 1), new Origin(0, 2));
 

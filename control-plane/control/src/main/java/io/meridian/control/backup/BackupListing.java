@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -69,8 +70,9 @@ final class BackupListing implements Operation {
             SortedSet<String> groups = GroupFiles.groups(target, cluster);
             List<String> rivals = new ArrayList<>();
             for (String group : groups) {
-                Inventory found = Inventory.read(new GroupFiles(target, cluster, group));
-                add(group, found, table);
+                GroupFiles files = new GroupFiles(target, cluster, group);
+                Inventory found = Inventory.read(files);
+                add(group, found, found.missingArchiveKeys(files), table);
                 new Incarnations(found).rivals().ifPresent(text -> rivals.add("group " + group + " has " + text));
             }
             return Outcome.done(
@@ -83,8 +85,11 @@ final class BackupListing implements Operation {
         }
     }
 
-    private static String problemsOf(Inventory.Coverage reach) {
+    private static String problemsOf(Inventory.Coverage reach, @Nullable String missingKey) {
         List<String> problems = new ArrayList<>();
+        if (missingKey != null) {
+            problems.add("its archive cannot be read: " + missingKey);
+        }
         if (reach.mayCatchUp()) {
             problems.add("later entries are not archived yet");
         } else if (reach.isBeforeGap()) {
@@ -94,7 +99,7 @@ final class BackupListing implements Operation {
         return problems.isEmpty() ? Table.NONE : String.join("; ", problems);
     }
 
-    private static void add(String group, Inventory found, Table table) {
+    private static void add(String group, Inventory found, Map<String, String> missingKeys, Table table) {
         for (Inventory.Coverage reach : found.coverages()) {
             Backup backup = reach.backup();
             table.add(
@@ -105,7 +110,7 @@ final class BackupListing implements Operation {
                     Instant.ofEpochMilli(backup.millis()),
                     Instant.ofEpochMilli(reach.untilMillis()),
                     reach.end().index(),
-                    problemsOf(reach));
+                    problemsOf(reach, missingKeys.get(backup.id())));
         }
         found.damaged()
                 .forEach((id, problem) ->
