@@ -20,6 +20,10 @@ public final class Configuration {
     public static final String DATABASE = "shop";
     public static final String DATABASE_TOKEN = "shop-token";
     public static final String API_KEY = "simulation-api-key";
+    public static final String ISSUER = "https://login.example";
+    public static final String CLIENT_ID = "meridian";
+    public static final String DOMAIN = "example.com";
+    public static final String OPERATORS_GROUP = "platform";
 
     private final Shape shape;
     private final Path backups;
@@ -67,6 +71,7 @@ public final class Configuration {
               token-key: simulation-0123456789-0123456789-0123456789
               accounts: {owner: {key: %s}}
               per-owner: {dedicated: 2}
+              sign-in: {issuer: "%s", client-id: %s, domains: %s, groups: {%s: {operator-role: admin}}}
             databases:
               %s: {id: 0, home: %s, survive: %s, users: {default: {token: %s}}}
             regions:
@@ -86,6 +91,10 @@ public final class Configuration {
                         shape.spread() != Shape.Spread.NONE,
                         rebalancer,
                         API_KEY,
+                        ISSUER,
+                        CLIENT_ID,
+                        DOMAIN,
+                        OPERATORS_GROUP,
                         DATABASE,
                         shape.regions().getFirst(),
                         survivesRegion ? "region" : "node",

@@ -28,6 +28,7 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,17 @@ public final class Hooks {
         void returned(String probe, Object target, Object[] arguments);
     }
 
-    /** One scenario's side of all hooks. */
-    public record Handlers(ThreadHandler threads, FileHandler files, SelectorProvider sockets, Observer observer) {}
+    /**
+     * One scenario's side of all hooks.
+     *
+     * @param identityProvider answers the requests of the OpenID Connect library, whose classes the JDK cannot see
+     */
+    public record Handlers(
+            ThreadHandler threads,
+            FileHandler files,
+            SelectorProvider sockets,
+            Observer observer,
+            UnaryOperator<Object> identityProvider) {}
 
     private Hooks() {}
 
@@ -209,6 +219,10 @@ public final class Hooks {
 
     /** Replaces the registration of a JMX listener, which a real thread would call. */
     public static void addListener(Object emitter, Object listener, Object filter, Object handback) {}
+
+    public static Object askIdentityProvider(Object request) {
+        return handlers().identityProvider().apply(request);
+    }
 
     public static void returned(String probe, Object target, Object[] arguments) {
         handlers().observer().returned(probe, target, arguments);

@@ -50,6 +50,10 @@ final class Redirects implements CodeTransform {
             Map.entry(
                     "javax/management/NotificationEmitter" + ADD_LISTENER,
                     "addListener(" + "Ljava/lang/Object;".repeat(4) + ")V"),
+            // It would use HttpURLConnection, which bypasses the SelectorProvider.
+            Map.entry(
+                    "com/nimbusds/oauth2/sdk/http/HTTPRequest.send()Lcom/nimbusds/oauth2/sdk/http/HTTPResponse;",
+                    "askIdentityProvider(Ljava/lang/Object;)Ljava/lang/Object;"),
             Map.entry("java/nio/file/FileStore.getUsableSpace()J", "diskBytes(Ljava/nio/file/FileStore;)J"),
             Map.entry("java/nio/file/FileStore.getTotalSpace()J", "diskBytes(Ljava/nio/file/FileStore;)J"),
             Map.entry(

@@ -33,6 +33,8 @@ public enum Action {
     ROTATE(Kind.OPERATION),
     /** Creates a user with ACL SETUSER before the steps, and deletes it in this one. */
     REVOKE_USER(Kind.OPERATION),
+    /** People sign in before the steps. In this one, another does, and a session, a key or an account is revoked. */
+    REVOKE_PERSON(Kind.OPERATION),
     DELETE(Kind.OPERATION),
 
     CRASH(Kind.FAULT),

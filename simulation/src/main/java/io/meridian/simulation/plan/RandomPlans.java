@@ -71,6 +71,7 @@ public final class RandomPlans {
     private static final List<Action> DIVERGING = List.of(
             Action.REVOKE_USER,
             Action.REVOKE_USER,
+            Action.REVOKE_PERSON,
             Action.CREATE,
             Action.CREATE,
             Action.RELOCATE,

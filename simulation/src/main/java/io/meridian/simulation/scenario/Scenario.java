@@ -18,7 +18,9 @@ import io.meridian.simulation.hooks.Hooks;
 import io.meridian.simulation.network.MemorySelectorProvider;
 import io.meridian.simulation.network.Network;
 import io.meridian.simulation.operator.Admin;
+import io.meridian.simulation.operator.IdentityProvider;
 import io.meridian.simulation.operator.Owner;
+import io.meridian.simulation.operator.People;
 import io.meridian.simulation.operator.Recovery;
 import io.meridian.simulation.operator.Replays;
 import io.meridian.simulation.plan.Action;
@@ -54,6 +56,7 @@ final class Scenario {
     private final ReplicaWatch replicas;
     private final List<Database> databases = Database.all();
     private final Owner owner;
+    private final People people;
     private final Workload workload;
     private final Steps steps;
     private final Recovery recovery;
@@ -69,8 +72,10 @@ final class Scenario {
         Admin admin = new Admin(cluster);
         this.replicas = new ReplicaWatch(cluster, history, signals);
         this.owner = new Owner(cluster, history, databases);
+        this.people = new People(cluster, history);
         this.workload = new Workload(cluster, history, owner);
-        this.steps = new Steps(plan, new Steps.Parts(cluster, admin, owner, history, replicas, signals, databases));
+        this.steps =
+                new Steps(plan, new Steps.Parts(cluster, admin, owner, people, history, replicas, signals, databases));
         this.recovery = new Recovery(cluster, admin, owner, history, databases);
         this.replays = new Replays(cluster, admin);
     }
@@ -86,7 +91,11 @@ final class Scenario {
             Scenario scenario = new Scenario(plan, new Cluster(scheduler, network, disks, timeline, plan), signals);
             Thread.setDefaultUncaughtExceptionHandler(scenario::threadDied);
             Hooks.install(new Hooks.Handlers(
-                    new ThreadHooks(scheduler), disks, MemorySelectorProvider.on(network), scenario.replicas));
+                    new ThreadHooks(scheduler),
+                    disks,
+                    MemorySelectorProvider.on(network),
+                    scenario.replicas,
+                    new IdentityProvider()::answer));
             try {
                 return scenario.report(scheduler.run(scenario::playAndShowHangs), keepsTimeline);
             } finally {
@@ -145,6 +154,7 @@ final class Scenario {
         if (history.hasFailover()) {
             // Before the replay, which repeats a lost revocation.
             owner.requirePromises();
+            people.requirePromises();
             checked()
                     .forEach(database ->
                             new WriteCheck(history, database, read(database).values()).requireConfirmedWrites());
@@ -191,6 +201,7 @@ final class Scenario {
 
     private void check(LostWrites lostWrites) {
         owner.requirePromises();
+        people.requirePromises();
         replicas.requireOneOwner(cluster.topology().stream()
                 .flatMap(topology -> topology.groups().stream())
                 .map(group -> group.id().toString())

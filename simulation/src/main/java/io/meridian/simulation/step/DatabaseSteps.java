@@ -52,7 +52,7 @@ final class DatabaseSteps {
         this.history = history;
     }
 
-    private static Effect effectOf(Http.Response response) {
+    static Effect effectOf(Http.Response response) {
         if (!response.isAnswered()) {
             return Effect.NONE;
         }

@@ -15,6 +15,7 @@ import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.cluster.Signals;
 import io.meridian.simulation.operator.Admin;
 import io.meridian.simulation.operator.Owner;
+import io.meridian.simulation.operator.People;
 import io.meridian.simulation.operator.Replays;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Pair;
@@ -52,6 +53,7 @@ public final class Steps {
     private final Scheduler scheduler;
     private final Admin admin;
     private final Owner owner;
+    private final People people;
     private final ReplicaWatch replicas;
     private final Signals signals;
     private final List<Database> databases;
@@ -71,6 +73,7 @@ public final class Steps {
             Cluster cluster,
             Admin admin,
             Owner owner,
+            People people,
             History history,
             ReplicaWatch replicas,
             Signals signals,
@@ -82,6 +85,7 @@ public final class Steps {
         this.scheduler = cluster.scheduler();
         this.admin = parts.admin();
         this.owner = parts.owner();
+        this.people = parts.people();
         this.replicas = parts.replicas();
         this.signals = parts.signals();
         this.databases = parts.databases();
@@ -132,6 +136,9 @@ public final class Steps {
         }
         if (plan.has(Action.REVOKE_USER)) {
             databases.stream().filter(Database::exists).forEach(owner::addUser);
+        }
+        if (plan.has(Action.REVOKE_PERSON)) {
+            people.prepare();
         }
     }
 
@@ -266,6 +273,9 @@ public final class Steps {
             case CREATE -> managed.create(attempt);
             case ROTATE -> managed.rotate(attempt);
             case REVOKE_USER -> managed.revokeUser(attempt);
+            case REVOKE_PERSON ->
+                DatabaseSteps.effectOf(
+                        people.revoke(attempt.node(), attempt.step().choice()));
             case DELETE -> managed.delete(attempt);
             case CRASH -> faults.crash(attempt);
             case RESTART -> faults.restart(attempt);
