@@ -5,9 +5,18 @@ import { expect, HTML, open, screenshots, test } from "./fixtures";
 const editor = (page: Page) => page.getByRole("textbox", { name: "Query" });
 const response = (page: Page) => page.getByRole("group", { name: "Response" });
 
+/** fill() selects the text in the DOM, and CodeMirror may restore its own selection before the text is inserted. */
+async function clear(page: Page) {
+  await editor(page).press("ControlOrMeta+A");
+  await editor(page).press("Backspace");
+  await expect(editor(page)).toHaveText("");
+}
+
 async function run(page: Page, query: string, variables = "") {
   await page.getByRole("textbox", { name: "Variables" }).fill(variables);
-  await editor(page).fill(query);
+  await clear(page);
+  await page.keyboard.insertText(query);
+  await expect(editor(page)).toHaveText(query);
   await editor(page).press("Control+Enter");
 }
 
@@ -24,7 +33,7 @@ test("runs mutations, queries and subscriptions, and offers the schema's fields"
   await expect(response(page)).toContainText(JSON.stringify(HTML));
   await screenshots(page, "graphql");
 
-  await editor(page).fill("");
+  await clear(page);
   await editor(page).pressSequentially("{ redisHGetA");
   await page.getByRole("option", { name: /redisHGetAll/ }).click();
   await expect(editor(page)).toHaveText("{ redisHGetAll}");
