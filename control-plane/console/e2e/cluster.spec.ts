@@ -34,7 +34,7 @@ test("the overview shows a group's replicas, and keeps them while the node is ou
 
 test("the capacity view shows each node's utilization, and the rebalancer's plan", async ({ page }) => {
   await open(page, "/cluster/capacity", OPERATOR_TOKEN);
-  await expect(page.getByRole("row", { name: /us-east-2/ })).toContainText(/\d%/);
+  await expect(page.getByRole("row", { name: /us-east-2/ })).toContainText(/\d%[\d.]+ \w*B of [\d.]+ [MG]iB/);
   await expect(page.getByText(/No step would improve the balance|It waits, because/)).toBeVisible();
   await screenshots(page, "cluster-capacity");
 });

@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { api } from "../api/http";
+import { formatBytes, formatCount } from "../lib/format";
 import { Badge, Card, Table } from "../ui/layout";
 import { messageOf, Notice, QueryView } from "../ui/states";
 
@@ -15,12 +16,13 @@ const RESOURCES = [
   ["load", "Load"],
 ] as const;
 
-type Shares = Record<(typeof RESOURCES)[number][0], number>;
+type Resource = (typeof RESOURCES)[number][0];
+type Shares = Record<Resource, number>;
 
 /** The result of `GET /v2/cluster/capacity`. */
 interface Capacity {
   rebalancing: boolean;
-  nodes: { node: string; now: Shares; planned: Shares }[];
+  nodes: { node: string; capacity: Shares; now: Shares; planned: Shares }[];
   steps: { description: string; reason: string }[];
   complete: boolean;
   in_progress?: string;
@@ -33,6 +35,12 @@ function percent(now: number, planned: number): string {
   const from = Math.round(100 * now);
   const to = Math.round(100 * planned);
   return from === to ? `${from}%` : `${from}% → ${to}%`;
+}
+
+function amounts(resource: Resource, share: number, capacity: number): string {
+  return resource === "load"
+    ? `${formatCount(Math.round(share * capacity))} of ${formatCount(Math.round(capacity))} writes/s`
+    : `${formatBytes(Math.round(share * capacity))} of ${formatBytes(Math.round(capacity))}`;
 }
 
 function Plan({ capacity }: { capacity: Capacity }): ReactNode {
@@ -96,12 +104,13 @@ export function CapacityView(): ReactNode {
                 </tr>
               </thead>
               <tbody>
-                {capacity.nodes.map(({ node, now, planned }) => (
+                {capacity.nodes.map(({ node, capacity: limits, now, planned }) => (
                   <tr key={node}>
                     <th scope="row">{node}</th>
                     {RESOURCES.map(([field]) => (
                       <td key={field} className="number">
                         {percent(now[field], planned[field])}
+                        <div className="muted small">{amounts(field, now[field], limits[field])}</div>
                       </td>
                     ))}
                   </tr>

@@ -48,6 +48,7 @@ final class Planner {
                         .map(node -> new RebalancePlan.NodeUse(
                                 node.id,
                                 node.region,
+                                node.machine.capacity(),
                                 node.utilization(),
                                 planner.model.node(node.id).utilization()))
                         .toList());

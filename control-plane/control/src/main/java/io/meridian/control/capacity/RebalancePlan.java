@@ -13,6 +13,6 @@ import java.util.Optional;
  * @param waitsFor what keeps it from further steps; empty if nothing does
  */
 public record RebalancePlan(List<Step> steps, boolean isComplete, Optional<String> waitsFor, List<NodeUse> nodes) {
-    /** A responding node's utilization now, and after the steps. */
-    public record NodeUse(NodeId node, RegionId region, Resources now, Resources planned) {}
+    /** A responding node's capacity, and its utilization now and after the steps. */
+    public record NodeUse(NodeId node, RegionId region, Resources capacity, Resources now, Resources planned) {}
 }

@@ -25,6 +25,9 @@ record ClusterCapacity(
     record NodeUtilization(
             String node,
             String region,
+
+            @Doc("In bytes; the load in writes a second.") Resources capacity,
+
             @Doc("Shares of its capacity; 1 is all of it.") Resources now,
             @Doc("The same after the steps.") Resources planned) {}
 
@@ -36,7 +39,7 @@ record ClusterCapacity(
                 preview.isOn(),
                 plan.nodes().stream()
                         .map(use -> new NodeUtilization(
-                                use.node().name(), use.region().name(), use.now(), use.planned()))
+                                use.node().name(), use.region().name(), use.capacity(), use.now(), use.planned()))
                         .toList(),
                 plan.steps().stream()
                         .map(step -> new PlannedStep(step.description(), step.reason()))
