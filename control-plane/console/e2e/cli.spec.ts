@@ -71,8 +71,11 @@ test("collects transactions, stops at errors, confirms flushes and cancels @long
   await run(page, "MULTI\nINCR n\nNOSUCH\nEXEC");
   await expect(last(page)).toContainText("The transaction was discarded.");
 
-  await run(page, "SELECT 1\nDEL n");
-  await expect(last(page)).toContainText("SELECT needs a connection");
+  await expectReply(page, "SELECT 1\nINCR n", "(integer) 1");
+  await expect(page.getByText("db1", { exact: true })).toBeVisible();
+  await expectReply(page, "SELECT 0\nGET n", '"2"');
+  await run(page, "SELECT 16\nDEL n");
+  await expect(last(page)).toContainText("DB index is out of range");
   await expect(input(page)).toHaveValue("DEL n");
   await run(page, "MONITOR");
   await expect(last(page).getByRole("link")).toHaveAttribute("href", /diagnostics\/monitor$/);

@@ -161,6 +161,8 @@ export class Redis {
   }
 }
 
+export const NUMBERED_DATABASES = 16;
+
 /** The numbered database that a view has selected. */
 export const NumberContext = createContext(0);
 

@@ -71,6 +71,7 @@ export default function CliView(): ReactNode {
     <section key={id} className="cli card" aria-label="Command line">
       <div className="cli-toolbar row">
         <LevelSwitch choice={state.choice} databaseLevel={databaseLevel} onChange={(next) => terminal.choose(next)} />
+        {state.number !== 0 && <Badge tone="accent">db{state.number}</Badge>}
         {!canWriteData && <Badge>Read-only</Badge>}
         <IconButton icon={Eraser} label="Clear the screen" onPress={() => terminal.clear()} />
       </div>
@@ -105,7 +106,8 @@ export default function CliView(): ReactNode {
         >
           <p>
             This deletes every key of <b>{database.database_name}</b>
-            {confirmation.command === "FLUSHDB" && " in numbered database 0"}, in all regions. It cannot be undone.
+            {confirmation.command === "FLUSHDB" && ` in numbered database ${state.number}`}, in all regions. It cannot
+            be undone.
           </p>
         </ConfirmDialog>
       )}

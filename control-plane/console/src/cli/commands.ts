@@ -72,7 +72,7 @@ const INSTEAD: Record<string, Advice> = {
   SSUBSCRIBE: PUB_SUB,
   CLIENT: inDiagnostics("You can list the clients of all nodes in another view.", "/clients", "Clients"),
   AUTH: { text: "To use another key or token, sign out and sign in with it." },
-  SELECT: withClient("Commands here run in numbered database 0."),
+  SELECT: { text: "Run it before MULTI." },
   WATCH: { text: "To compare before you write, use SET with IFEQ, or a script." },
   MERIDIAN: withClient("To choose a consistency level, use the switch above."),
 };

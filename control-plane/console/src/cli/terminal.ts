@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ApiError } from "../api/http";
-import { Redis } from "../api/redis";
+import { NUMBERED_DATABASES, Redis } from "../api/redis";
 import { RedisError, type Reply } from "../api/resp";
 import { onSessionChange } from "../api/session";
 import { formatCount, plural } from "../lib/format";
@@ -21,6 +21,8 @@ export interface TerminalState {
   inputNotice?: string;
   history: readonly string[];
   choice: LevelChoice;
+  /** The numbered database that SELECT has chosen. */
+  number: number;
   /** The commands since MULTI, none of which has been sent. */
   transaction?: readonly Line[];
   isBusy: boolean;
@@ -86,7 +88,7 @@ export class Terminal {
   constructor(databaseId: string) {
     this.redis = new Redis(databaseId);
     const choice: LevelChoice = { level: "default", bound: "500" };
-    this.current = { entries: [], input: "", history: loadHistory(databaseId), choice, isBusy: false };
+    this.current = { entries: [], input: "", history: loadHistory(databaseId), choice, number: 0, isBusy: false };
   }
 
   readonly state = (): TerminalState => this.current;
@@ -206,7 +208,7 @@ export class Terminal {
       return transaction.length === 0 ? ownReply([]) : this.send(transaction, consistency, "multi-exec");
     }
     if (transaction === undefined) {
-      return this.send([line], consistency);
+      return name === "SELECT" ? ownReply(this.select(line)) : this.send([line], consistency);
     }
     if (transaction.length === COMMANDS_MAX) {
       const text = `Not queued: a transaction here has at most ${formatCount(COMMANDS_MAX)} commands.`;
@@ -214,6 +216,23 @@ export class Terminal {
     }
     this.update({ transaction: [...transaction, line] });
     return ownReply("QUEUED");
+  }
+
+  /** Each later request names the number. */
+  private select({ words }: Line): Reply {
+    const text = keyword(words[1]);
+    if (words.length !== 2) {
+      return new RedisError("ERR wrong number of arguments for 'select' command");
+    }
+    if (!/^(0|-?[1-9]\d*)$/.test(text)) {
+      return new RedisError("ERR value is not an integer or out of range");
+    }
+    const number = Number(text);
+    if (number < 0 || number >= NUMBERED_DATABASES) {
+      return new RedisError("ERR DB index is out of range");
+    }
+    this.update({ number });
+    return "OK";
   }
 
   private async confirm(command: string): Promise<boolean> {
@@ -231,7 +250,8 @@ export class Terminal {
     const { signal } = this.request;
     try {
       const commands = lines.map(({ words }) => words.map(({ bytes }) => bytes));
-      const { replies, ...origin } = await this.redis.send(commands, { mode, consistency, mayWrite: true, signal });
+      const redis = new Redis(this.redis.databaseId, this.current.number);
+      const { replies, ...origin } = await redis.send(commands, { mode, consistency, mayWrite: true, signal });
       return replyOutcome(lines, mode ? replies : (replies[0] ?? null), origin);
     } catch (error) {
       if (error instanceof RedisError) {

@@ -14,6 +14,7 @@ import { BytesText } from "../ui/BytesText";
 import { Segmented } from "../ui/fields";
 import { Badge, Card, Table } from "../ui/layout";
 import { MissingNodes } from "../ui/MissingNodes";
+import { useChooseNumber } from "../ui/Numbered";
 import { EmptyState, ErrorState, Loading } from "../ui/states";
 import { Forbidden } from "./parts";
 import { isForbidden, useRoute, type HotKey, type HotKeySample } from "./routes";
@@ -25,14 +26,13 @@ const percent = new Intl.NumberFormat("en-US", { style: "percent", maximumFracti
 function KeyName({ hot }: { hot: HotKey }): ReactNode {
   const id = useDatabase().database_id;
   const key = fromBase64(hot.key);
-  // The data browser shows only the numbered database 0.
-  return hot.db === 0 ? (
-    <Link href={paths.key(id, key)}>
-      <BytesText bytes={key} />
-    </Link>
-  ) : (
+  const choose = useChooseNumber();
+  return (
     <>
-      <Badge>db {hot.db}</Badge> <BytesText bytes={key} />
+      {hot.db !== 0 && <Badge>db {hot.db}</Badge>}{" "}
+      <Link href={paths.key(id, key)} onClick={() => choose(hot.db)}>
+        <BytesText bytes={key} />
+      </Link>
     </>
   );
 }

@@ -2,25 +2,38 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useState, type ReactNode } from "react";
 import { useDatabase } from "../api/database";
-import { NumberContext } from "../api/redis";
-import { sessionValue } from "../lib/sessionValue";
+import { NUMBERED_DATABASES, NumberContext } from "../api/redis";
+import { sessionValue, type SessionValue } from "../lib/sessionValue";
 import { Select } from "./fields";
 
-const NUMBERS = Array.from({ length: 16 }, (_, number) => ({ value: String(number), label: `db${number}` }));
+const NUMBERS = Array.from({ length: NUMBERED_DATABASES }, (_, number) => ({
+  value: String(number),
+  label: `db${number}`,
+}));
+
+const storedNumber = (id: string): SessionValue<number> => sessionValue(`number.${id}`);
 
 const SelectContext = createContext<((number: number) => void) | undefined>(undefined);
+
+/** Returns a function that chooses the numbered database of the views that open next. */
+export function useChooseNumber(): (number: number) => void {
+  const id = useDatabase().database_id;
+  const client = useQueryClient();
+  return (number) => {
+    for (const kind of ["keys", "key", "value"]) {
+      client.removeQueries({ queryKey: ["database", id, kind] });
+    }
+    storedNumber(id).writeIfRoom(number);
+  };
+}
 
 /** Gives its children the numbered database that the user has last chosen, and starts them afresh after a change. */
 export function Numbered({ children }: { children: ReactNode }): ReactNode {
   const id = useDatabase().database_id;
-  const client = useQueryClient();
-  const stored = sessionValue<number>(`number.${id}`);
-  const [number, setNumber] = useState(() => stored.read() ?? 0);
+  const choose = useChooseNumber();
+  const [number, setNumber] = useState(() => storedNumber(id).read() ?? 0);
   function select(next: number): void {
-    for (const kind of ["keys", "key", "value"]) {
-      client.removeQueries({ queryKey: ["database", id, kind] });
-    }
-    stored.writeIfRoom(next);
+    choose(next);
     setNumber(next);
   }
   return (
