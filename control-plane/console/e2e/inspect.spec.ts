@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Numbered databases, decoded values, memory by prefix, searching records, and unsaved settings.
 import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { encode } from "@msgpack/msgpack";
 import type { Page } from "@playwright/test";
@@ -46,13 +47,14 @@ test("each numbered database has its own keys, and needs the right to SELECT @lo
 });
 
 test("gzip, MessagePack and geo members are decoded @long", async ({ page, database }) => {
-  redisCli(database, ["-x", "SET", "zipped"], gzipSync(HTML));
+  redisCli(database, ["-x", "SET", "zipped"], gzipSync(HTML + randomBytes(100_000).toString("hex") + "the end"));
   redisCli(database, ["-x", "SET", "packed"], encode({ city: "Lisbon" }));
   await database.run("GEOADD", "places", 13.361389, 38.115556, "Palermo");
   const pane = valuePane(page, database.id);
   await pane.show("zipped");
   await page.getByRole("radio", { name: "gzip" }).click();
   await expect(pane.value).toContainText(HTML);
+  await expect(pane.value).toContainText("the end");
   await pane.show("packed");
   await page.getByRole("radio", { name: "MessagePack" }).click();
   await expect(pane.value).toContainText('"city": "Lisbon"');

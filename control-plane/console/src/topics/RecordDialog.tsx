@@ -48,6 +48,7 @@ function Value({ topic, record }: RecordProps): ReactNode {
             <BytesViewer
               page={page}
               onPage={setIndex}
+              readWhole={() => readValue(topics, topic, record)}
               actions={() => (
                 <IconButton
                   icon={Download}

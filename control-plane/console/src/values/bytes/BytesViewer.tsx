@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ChevronLeft, ChevronRight } from "lucide-react";
 import { useMemo, useState, type ReactNode } from "react";
-import { toText } from "../../lib/bytes";
+import { toText, type Bytes } from "../../lib/bytes";
 import { formatBytes, formatCount } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
 import { CopyButton } from "../../ui/copy";
@@ -10,7 +10,7 @@ import { JsonCode } from "../common/JsonCode";
 import { jsonProblem } from "../common/jsonSyntax";
 import { JumpField } from "../common/PagedTable";
 import { Decoded } from "./Decoded";
-import { isGzip, isMessagePack } from "./decoders";
+import { ENCODED_BYTES_MAX, isGzip, isMessagePack } from "./decoders";
 import { toEscapedLines } from "./draft";
 import { hexDump, PAGE_BYTES, pageCount, type BytesPage } from "./pages";
 
@@ -25,6 +25,8 @@ const FORMATS: Option<Format>[] = [
 interface BytesViewerProps {
   page: BytesPage;
   onPage: (index: number) => void;
+  /** Reads the whole value, to decode one that has several pages. */
+  readWhole: () => Promise<Bytes>;
   /** The toolbar's buttons. */
   actions: (format: Format) => ReactNode;
   /** Shown above the content. */
@@ -41,9 +43,9 @@ function inspect({ bytes, total }: BytesPage): { text?: string; isJson: boolean;
   return { text, isJson, preferred: isJson ? "json" : "text" };
 }
 
-/** The encoding that a binary value seems to have. Only one that fits on a page can be decoded. */
-function encodingOf({ bytes, total }: BytesPage): string | undefined {
-  if (bytes.length < total) {
+/** The encoding that a binary value seems to have. Only its first page shows that. */
+function encodingOf({ bytes, start, total }: BytesPage): string | undefined {
+  if (start > 0 || total > ENCODED_BYTES_MAX) {
     return undefined;
   }
   return isGzip(bytes) ? "gzip" : isMessagePack(bytes) ? "MessagePack" : undefined;
@@ -61,7 +63,7 @@ function HexDump({ page }: { page: BytesPage }): ReactNode {
 }
 
 /** One page of a string as text, formatted JSON or hex, with a toolbar and a footer. */
-export function BytesViewer({ page, onPage, actions, children }: BytesViewerProps): ReactNode {
+export function BytesViewer({ page, onPage, readWhole, actions, children }: BytesViewerProps): ReactNode {
   const { text, isJson, preferred } = useMemo(() => inspect(page), [page]);
   const [chosen, setChosen] = useState<Format | "decoded">();
   const encoding = text === undefined ? encodingOf(page) : undefined;
@@ -71,14 +73,14 @@ export function BytesViewer({ page, onPage, actions, children }: BytesViewerProp
   ];
   const format = formats.find(({ value }) => value === chosen)?.value ?? preferred;
   const index = Math.floor(page.start / PAGE_BYTES);
-  const count = pageCount(page.total);
+  const count = format === "decoded" ? 1 : pageCount(page.total);
 
   function content(): ReactNode {
     if (page.total === 0) {
       return <p className="value-code muted">The string is empty.</p>;
     }
     if (format === "decoded") {
-      return <Decoded bytes={page.bytes} />;
+      return <Decoded page={page} readWhole={readWhole} />;
     }
     if (format === "hex") {
       return <HexDump page={page} />;

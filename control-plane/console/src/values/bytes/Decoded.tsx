@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useState, type ReactNode } from "react";
+import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
 import { toEscaped, toText, type Bytes } from "../../lib/bytes";
 import { formatBytes } from "../../lib/format";
 import { Loading, messageOf, Notice } from "../../ui/states";
 import { JsonCode } from "../common/JsonCode";
 import { jsonProblem } from "../common/jsonSyntax";
 import { DECODED_BYTES_MAX, decodeValue } from "./decoders";
+import type { BytesPage } from "./pages";
 
 /** Formatting more would freeze the page. */
 const FORMATTED_CHARS_MAX = 256 * 1024;
@@ -17,12 +18,15 @@ interface Outcome {
   error?: unknown;
 }
 
-/** The content of a whole gzip or MessagePack value. */
-export function Decoded({ bytes }: { bytes: Bytes }): ReactNode {
+/** The content of a gzip or MessagePack value, given its first page. */
+export function Decoded({ page, readWhole }: { page: BytesPage; readWhole: () => Promise<Bytes> }): ReactNode {
+  const { bytes, total } = page;
   const [outcome, setOutcome] = useState<Outcome>();
+  const read = useEffectEvent(async () => (bytes.length < total ? readWhole() : bytes));
   useEffect(() => {
     let isCurrent = true;
-    void decodeValue(bytes)
+    void read()
+      .then(decodeValue)
       .then(
         (inner) => ({ text: inner.json ?? toText(inner.bytes) ?? toEscaped(inner.bytes), isCut: inner.isCut }),
         (error: unknown) => ({ error }),

@@ -35,6 +35,7 @@ export function BytesDialog(props: { title: string; bytes: Bytes; onClose: () =>
         <BytesViewer
           page={page}
           onPage={setIndex}
+          readWhole={async () => bytes}
           actions={() => <IconButton icon={Download} label="Download" onPress={save} />}
         />
       </div>

@@ -4,6 +4,9 @@ import { concatBytes, toBase64, toText, type Bytes } from "../../lib/bytes";
 /** A small value can expand a thousandfold. */
 export const DECODED_BYTES_MAX = 1024 * 1024;
 
+/** A value is loaded whole before it is decoded. */
+export const ENCODED_BYTES_MAX = 8 * 1024 * 1024;
+
 export const isGzip = (bytes: Bytes): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
 
 /** Whether it starts like a map or an array of MessagePack. */
@@ -64,7 +67,8 @@ export async function unpack(bytes: Bytes): Promise<string> {
 /** What a gzip or MessagePack value contains, including MessagePack within gzip. */
 export async function decodeValue(bytes: Bytes): Promise<{ bytes: Bytes; json?: string; isCut: boolean }> {
   if (!isGzip(bytes)) {
-    return { bytes, json: await unpack(bytes), isCut: false };
+    const json = await unpack(bytes);
+    return { bytes, json: json.slice(0, DECODED_BYTES_MAX), isCut: json.length > DECODED_BYTES_MAX };
   }
   const inner = await gunzip(bytes);
   const mayBePacked = !inner.isCut && isMessagePack(inner.bytes) && toText(inner.bytes) === undefined;

@@ -2,6 +2,7 @@
 import { keepPreviousData, useMutation, useQuery } from "@tanstack/react-query";
 import { Download, Pencil } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { concatBytes } from "../../lib/bytes";
 import { download } from "../../lib/download";
 import { formatCount } from "../../lib/format";
 import { Button, IconButton } from "../../ui/Button";
@@ -85,7 +86,12 @@ function LoadedString({ page, onPage }: { page: StringPage; onPage: (index: numb
     </>
   );
   return (
-    <BytesViewer page={page} onPage={onPage} actions={actions}>
+    <BytesViewer
+      page={page}
+      onPage={onPage}
+      readWhole={async () => concatBytes(await readWhole(target))}
+      actions={actions}
+    >
       {save.error && <Notice tone="danger">{messageOf(save.error)}</Notice>}
       {page.cardinality !== undefined && (
         <Notice>
