@@ -6,8 +6,10 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, type Page } from "@playwright/test";
+import { start } from "./machines";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const JAVA = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
 const MAVEN_REPOSITORY = process.env.MAVEN_REPOSITORY ?? join(homedir(), ".m2/repository");
 
 /** Jedis and its dependencies, which Maven fetches for the server's tests. */
@@ -19,6 +21,8 @@ const JEDIS_ARTIFACTS = [
   "org/slf4j/slf4j-api",
   "com/google/code/gson/gson",
 ];
+
+const KAFKA_ARTIFACTS = ["org/apache/kafka/kafka-clients", "org/slf4j/slf4j-api"];
 
 function newestJar(artifact: string) {
   const folder = join(MAVEN_REPOSITORY, artifact);
@@ -33,6 +37,42 @@ export async function copy(page: Page, what: string) {
   const read = () => page.evaluate(() => navigator.clipboard.readText());
   await expect.poll(read).not.toBe("");
   return read();
+}
+
+/** Makes a module that exports a request handler serve it on a free port, and has the queue call it once. */
+export const hosted = (code: string, handler: string) => `${code}
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+import { Client as Publisher } from "@upstash/qstash";
+const server = createServer(async (request, response) => {
+  const { headers, method } = request;
+  const answer = await ${handler}(new Request(url, { headers, method, body: await text(request) }));
+  console.log("answered", answer.status);
+  response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(await answer.text());
+});
+await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
+const url = "http://127.0.0.1:" + server.address().port + "/";
+await new Publisher().publishJSON({ url, body: {} });`;
+
+/**
+ * Runs a snippet that takes its settings from the folder's .env, until it has printed a text.
+ *
+ * @param folder one that {@link clientsIn} has prepared
+ */
+export async function awaitPrinted(folder: string, code: string, expected: string) {
+  const isJava = code.includes("public class Hello");
+  const file = isJava ? "Hello.java" : "hello.mjs";
+  writeFileSync(join(folder, file), code);
+  const [, variable = ""] = /^\/\/ Run it with: (\w+=\S+)/.exec(code) ?? [];
+  const command = isJava
+    ? `"${JAVA}" -XX:TieredStopAtLevel=1 -cp "${KAFKA_ARTIFACTS.map(newestJar).join(delimiter)}"`
+    : `"${process.execPath}"`;
+  const client = start(`set -a; . ./.env; ${variable} exec ${command} ${file}`, { cwd: folder });
+  try {
+    await expect.poll(() => client.text.all, { timeout: 90_000 }).toContain(expected);
+  } finally {
+    await client.stop();
+  }
 }
 
 /** A folder in which snippets find their clients. Each function returns the standard output. */
@@ -56,7 +96,6 @@ export function clientsIn(folder: string) {
 
   const node = (code: string) => run(process.execPath, [], "hello.mjs", code);
   const shell = (code: string, input?: string) => run("bash", ["-e"], "hello.sh", code, input);
-  const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
   return {
     "redis-cli": (code: string) => shell(code, "SET meridian:hello world\nGET meridian:hello\n"),
     curl: (code: string) => shell(code),
@@ -65,6 +104,6 @@ export function clientsIn(folder: string) {
     "node-redis": node,
     "redis-py": (code: string) => run("/usr/bin/python3", [], "hello.py", code),
     Jedis: (code: string) =>
-      run(java, ["-XX:TieredStopAtLevel=1", "-cp", JEDIS_ARTIFACTS.map(newestJar).join(delimiter)], "Hello.java", code),
+      run(JAVA, ["-XX:TieredStopAtLevel=1", "-cp", JEDIS_ARTIFACTS.map(newestJar).join(delimiter)], "Hello.java", code),
   };
 }

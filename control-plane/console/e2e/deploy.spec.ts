@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows docs/operations/deploy.md from an archive of the distribution. Each machine is a folder and a loopback address.
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { clientsIn, copy } from "./clients";
+import { awaitPrinted, clientsIn, copy, hosted } from "./clients";
 import { screenshots } from "./fixtures";
 import { awaitReady, DISTRIBUTION, enableSignIn, freeOffset, PORTS, start } from "./machines";
 import { signIn, startProvider } from "./provider";
@@ -65,7 +65,9 @@ test("the page's commands start a cluster, every snippet works over TLS, and a n
       block("meridian init").replace("meridian init", `$& --port-offset ${offset}`),
     ).output();
     for (const n of [1, 2, 3]) {
-      enableSignIn(join(root, `127.0.0.${n}/us-east-${n}/node.yaml`), { ...provider.settings, domains: "example.com" });
+      const file = join(root, `127.0.0.${n}/us-east-${n}/node.yaml`);
+      enableSignIn(file, { ...provider.settings, domains: "example.com" });
+      appendFileSync(file, "queue: {destinations: {allow: 127.0.0.0/8}}\n");
       nodes.push(on(`127.0.0.${n}`, block("meridian server")));
     }
     await Promise.all([1, 2, 3].map((n) => ready(n)));
@@ -91,8 +93,26 @@ test("the page's commands start a cluster, every snippet works over TLS, and a n
     }
     await page.getByRole("link", { name: "Topics", exact: true }).click();
     await page.getByRole("navigation", { name: "Topics" }).getByRole("link", { name: "Connect" }).click();
-    const environment = `cat >.env <<'END'\n${await copy(page, "the .env file")}\nEND\n`;
-    expect(await clients.curl(environment + (await copy(page, "the snippet"))), "kcat").toContain("hello");
+    const folder = info.outputPath("clients");
+    const snippet = async (name: string) => {
+      await page.getByRole("radio", { name, exact: true }).click();
+      return copy(page, "the snippet");
+    };
+    writeFileSync(join(folder, ".env"), await copy(page, "the .env file"));
+    expect(await clients.curl(await snippet("kcat")), "kcat").toContain("hello");
+    // Each adds a record, and reads all of them.
+    for (const [i, name] of ["kafkajs", "Java", "@upstash/kafka"].entries()) {
+      await awaitPrinted(folder, await snippet(name), "hello\n".repeat(i + 2));
+    }
+
+    await page.goto(page.url().replace(/\/topics.*/, "/queue/overview"));
+    await expect(page.getByRole("group", { name: "Text of the .env file" })).toContainText("QSTASH_NEXT_SIGNING_KEY");
+    writeFileSync(join(folder, ".env"), await copy(page, "the .env file"));
+    const publish = (await snippet("Publish")).replace("https://example.com/api/ship", provider.settings.issuer);
+    expect(publish).not.toContain("example.com");
+    await awaitPrinted(folder, publish, "msg_");
+    await awaitPrinted(folder, hosted(await snippet("Receive"), "POST"), "answered 200");
+    await awaitPrinted(folder, hosted(await snippet("Workflow"), "handler"), "Hello\n");
 
     const key = /#token=(\w+)/.exec(printed)?.[1] ?? "";
     const create = `meridian database create second --url ${consoleOf(2)} --api-key ${key} --save-ca ca.pem`;
