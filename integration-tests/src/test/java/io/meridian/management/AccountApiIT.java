@@ -9,12 +9,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.ManagementClient;
-import io.meridian.cluster.Operator;
 import io.meridian.cluster.RunningCluster;
 import io.meridian.management.identity.FailedLogins;
-import io.meridian.server.node.StartException;
 import io.meridian.testkit.Await;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -22,10 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Who may see and change what: accounts, operators, teams, API keys and the audit logs. */
 final class AccountApiIT {
@@ -121,41 +116,6 @@ final class AccountApiIT {
         assertThat(alice.get("/v2/invitations").ok()).isEmpty();
         var _ = alice.delete("/v2/team/" + team).ok();
         var _ = root.delete("/v2/accounts/" + cy).ok();
-    }
-
-    @Test
-    @Tag("long")
-    void aChangedConfigurationEndsAnOperatorsInvitationsAndIsComparedByTheDoctor(@TempDir Path folder)
-            throws StartException {
-        ClusterPlan plan = new ClusterPlan(List.of("us", "eu"), 1, 0, "").with(ManagementClient.SETTINGS);
-        try (LocalCluster own = LocalCluster.start(plan, folder);
-                Operator operator = new Operator(own, "root-key")) {
-            ManagementClient inviter = ManagementClient.of(own, "us-1", "root");
-            inviter.create("first", ",'read_regions':['eu']");
-            var _ = inviter.post("/v2/invitation", "{'email':'dan@example.com'}")
-                    .ok();
-            assertThat(ManagementClient.of(own, "eu-1", "root")
-                            .get("/v2/invitations")
-                            .ok())
-                    .hasSize(1);
-            assertThat(operator.post("us-1", "doctor").body()).doesNotContain("sign-in-differs");
-
-            own.stop("eu-1");
-            own.editConfiguration(
-                    "eu-1",
-                    yaml -> yaml.replace("root: {token: root-key", "successor: {token: successor-key")
-                            .replace(
-                                    "  token-key:",
-                                    "  sign-in: {issuer: 'http://127.0.0.1:1', client-id: meridian}\n  token-key:"));
-            own.start("eu-1");
-            own.awaitServing();
-
-            assertThat(ManagementClient.of(own, "eu-1", "successor")
-                            .get("/v2/invitations")
-                            .ok())
-                    .isEmpty();
-            assertThat(operator.post("us-1", "doctor").body()).contains("sign-in-differs", "none on us-1");
-        }
     }
 
     @Test

@@ -233,6 +233,23 @@ final class InitCommandTest {
     }
 
     @Test
+    void dottedKeysMeanTheSameForAJoiningNode() throws Exception {
+        assertThat(init("--region", US)).isZero();
+        Files.writeString(folder.resolve("us-1/audit.log"), "of another node");
+        Path model = folder.resolve("us-1/node.yaml");
+        Files.writeString(
+                model,
+                Files.readString(model).replace("join: {accept: true}", "join.accept: true")
+                        + "audit.file: audit.log\nkafka.advertised-address: \"kafka.example.com:9092\"\n");
+
+        var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.4");
+
+        assertThat(folder.resolve("us-4/audit.log")).doesNotExist();
+        assertThat(Node.certificates(configOf("us-4")).orElseThrow().showsClients("kafka.example.com"))
+                .isTrue();
+    }
+
+    @Test
     void aRenewalReachesTheFolderOfEveryNode() throws Exception {
         assertThat(init("--region", US)).isZero();
         var _ = new SetupFolder(folder).writeJoiningNode("us-4", Optional.empty(), "10.0.0.4");

@@ -8,9 +8,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -41,11 +43,34 @@ final class NodeYaml {
     static NodeYaml read(Path file) throws IOException {
         try {
             Object root = yaml().load(Files.readString(file));
-            return new NodeYaml(file, root instanceof Map<?, ?> map ? map : Map.of());
+            return new NodeYaml(file, root instanceof Map<?, ?> map ? nested(map) : Map.of());
         } catch (YAMLException _) {
             // Its message would quote the file, which may hold secrets.
             throw new IllegalArgumentException(file + " is not valid: run 'meridian config check' on it");
         }
+    }
+
+    /** Turns dotted keys such as {@code tls.key} into sections, and merges those of one name. */
+    private static Map<Object, Object> nested(Map<?, ?> section) {
+        Map<Object, Object> all = new LinkedHashMap<>();
+        section.forEach((key, value) -> {
+            String[] parts = String.valueOf(key).split("\\.", 2);
+            Object below = parts.length == 1 ? value : Collections.singletonMap(parts[1], value);
+            all.merge(
+                    parts[0],
+                    below instanceof Map<?, ?> map ? nested(map) : Objects.requireNonNullElse(below, ""),
+                    NodeYaml::merged);
+        });
+        return all;
+    }
+
+    private static Object merged(Object first, Object second) {
+        if (!(first instanceof Map<?, ?> one && second instanceof Map<?, ?> other)) {
+            throw new YAMLException("a setting is given twice");
+        }
+        Map<Object, Object> all = new LinkedHashMap<>(one);
+        other.forEach((key, value) -> all.merge(key, value, NodeYaml::merged));
+        return all;
     }
 
     private static Yaml yaml() {
@@ -84,7 +109,7 @@ final class NodeYaml {
     }
 
     boolean namesOwnKey() {
-        return find("tls", "key").or(() -> find("tls.key")).isPresent();
+        return find("tls", "key").isPresent();
     }
 
     /** The node whose file this is. */
