@@ -127,7 +127,7 @@ public final class InvitationEndpoints {
             for (InvitationRecord other : directory.invitations().toTeam(team).toList()) {
                 if (!directory.invitations().isOpen(other)) {
                     Invitations.delete(batch, other);
-                } else if (!other.getId().equals(invitation.getId())) {
+                } else if (!other.getId().equals(invitation.getId()) && directory.isInForce(other)) {
                     others++;
                 }
             }
