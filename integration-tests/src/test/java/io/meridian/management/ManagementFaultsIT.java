@@ -308,7 +308,7 @@ final class ManagementFaultsIT {
                     .contains("UPSTASH_REDIS_REST_URL=https://127.0.0.1:", "REDIS_URL=rediss://default:mdb_");
             assertThat(CommandLines.run(List.of("database", "list", url, "--api-key=alice-key"))
                             .output())
-                    .contains("pass the cluster's CA with --cacert");
+                    .contains("trust the cluster's CA, as with --cacert");
             assertThat(CommandLines.run(List.of("database", "list", url, ca, "--api-key=between-nodes")))
                     .isEqualTo(new Program.Result(ExitCode.CONFIG, "meridian: the name or the API key is wrong\n"));
         }
