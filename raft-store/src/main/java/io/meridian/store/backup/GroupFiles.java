@@ -121,23 +121,18 @@ public final class GroupFiles {
         }
     }
 
-    /** The error of a file that cannot be read because this node lacks its key. */
-    Optional<String> missingKey(String name) throws IOException {
+    /** Why a file is unusable; empty if it is intact. */
+    Optional<String> errorOf(String name) throws IOException {
         try {
             var _ = get(name);
             return Optional.empty();
         } catch (UnusableException unusable) {
-            return Optional.ofNullable(unusable.getMessage()).filter(_ -> unusable.lacksKey());
+            return Optional.of(String.valueOf(unusable.getMessage()));
         }
     }
 
     boolean isIntact(String name) throws IOException {
-        try {
-            var _ = get(name);
-            return true;
-        } catch (UnusableException _) {
-            return false;
-        }
+        return errorOf(name).isEmpty();
     }
 
     private static int checksum(String name, byte[] file) {

@@ -227,10 +227,10 @@ public final class Inventory {
     }
 
     /**
-     * By backup: the error of the first archived segment after it whose key this node lacks. A key changes only with
-     * the leader, so this reads only the first and the last segment of each term.
+     * By backup: the error of an archived segment after it that cannot be read. This reads only the first and the last
+     * segment of each term. That finds a missing key, which changes only with the leader, but not all damage.
      */
-    public Map<String, String> missingArchiveKeys(GroupFiles files) throws IOException {
+    public Map<String, String> archiveErrors(GroupFiles files) throws IOException {
         Map<ArchiveSegment, Optional<String>> errors = new HashMap<>();
         Map<String, String> byBackup = new TreeMap<>();
         for (Coverage reach : coverages()) {
@@ -248,7 +248,7 @@ public final class Inventory {
                     continue;
                 }
                 if (!errors.containsKey(segment)) {
-                    errors.put(segment, files.missingKey(segment.name()));
+                    errors.put(segment, files.errorOf(segment.name()));
                 }
                 errors.getOrDefault(segment, Optional.empty())
                         .ifPresent(error -> byBackup.putIfAbsent(backup.id(), error));

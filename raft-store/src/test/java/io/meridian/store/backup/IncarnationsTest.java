@@ -29,12 +29,11 @@ final class IncarnationsTest extends BackupFixture {
             leader.write(5);
         }
         Inventory found = Inventory.read(files);
-        assertThat(found.missingArchiveKeys(files)).isEmpty();
+        assertThat(found.archiveErrors(files)).isEmpty();
 
         target.ofMissingKey = "-" + reaches().getFirst().end().index() + "-";
 
-        assertThat(found.missingArchiveKeys(files)
-                        .get(reaches().getFirst().backup().id()))
+        assertThat(found.archiveErrors(files).get(reaches().getFirst().backup().id()))
                 .contains("/log/", "needs another key");
     }
 

@@ -72,7 +72,7 @@ final class BackupListing implements Operation {
             for (String group : groups) {
                 GroupFiles files = new GroupFiles(target, cluster, group);
                 Inventory found = Inventory.read(files);
-                add(group, found, found.missingArchiveKeys(files), table);
+                add(group, found, found.archiveErrors(files), table);
                 new Incarnations(found).rivals().ifPresent(text -> rivals.add("group " + group + " has " + text));
             }
             return Outcome.done(
@@ -85,10 +85,10 @@ final class BackupListing implements Operation {
         }
     }
 
-    private static String problemsOf(Inventory.Coverage reach, @Nullable String missingKey) {
+    private static String problemsOf(Inventory.Coverage reach, @Nullable String archiveError) {
         List<String> problems = new ArrayList<>();
-        if (missingKey != null) {
-            problems.add("its archive cannot be read: " + missingKey);
+        if (archiveError != null) {
+            problems.add("its archive cannot be read: " + archiveError);
         }
         if (reach.mayCatchUp()) {
             problems.add("later entries are not archived yet");
@@ -99,7 +99,7 @@ final class BackupListing implements Operation {
         return problems.isEmpty() ? Table.NONE : String.join("; ", problems);
     }
 
-    private static void add(String group, Inventory found, Map<String, String> missingKeys, Table table) {
+    private static void add(String group, Inventory found, Map<String, String> archiveErrors, Table table) {
         for (Inventory.Coverage reach : found.coverages()) {
             Backup backup = reach.backup();
             table.add(
@@ -110,7 +110,7 @@ final class BackupListing implements Operation {
                     Instant.ofEpochMilli(backup.millis()),
                     Instant.ofEpochMilli(reach.untilMillis()),
                     reach.end().index(),
-                    problemsOf(reach, missingKeys.get(backup.id())));
+                    problemsOf(reach, archiveErrors.get(backup.id())));
         }
         found.damaged()
                 .forEach((id, problem) ->
