@@ -31,6 +31,8 @@ public final class IdentityProvider {
 
     // Most scenarios need none.
     private @Nullable ECKey key;
+    // Gives a person another address at each sign-in, so that only the subject identifies the account.
+    private int tokens;
 
     /** The address to which the provider sends a person's browser back. The code holds the subject and the nonce. */
     static String callback(String authorizationUrl, String subject) {
@@ -87,7 +89,7 @@ public final class IdentityProvider {
                 .claim("iat", now.getEpochSecond())
                 .claim("exp", now.plus(Duration.ofHours(1)).getEpochSecond())
                 .claim("nonce", code.substring(subject.length() + 1))
-                .claim("email", subject + "@" + Configuration.DOMAIN)
+                .claim("email", subject + "." + tokens++ + "@" + Configuration.DOMAIN)
                 .claim("email_verified", true)
                 .claim("groups", subject.equals(OPERATOR) ? List.of(Configuration.OPERATORS_GROUP) : List.of())
                 .build();

@@ -6,7 +6,6 @@ import io.meridian.chaos.history.Outcome;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.client.Http;
 import io.meridian.simulation.cluster.Cluster;
-import io.meridian.simulation.cluster.Configuration;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Signs people in, revokes their credentials, and checks that exactly the revoked ones stop working. */
@@ -165,7 +165,7 @@ public final class People {
         List<String> addresses = succeed(node -> send(node, operator, "GET /v2/accounts", Map.of()))
                 .findValuesAsText("email");
         if (addresses.stream()
-                        .filter((subject + "@" + Configuration.DOMAIN)::equals)
+                        .filter(address -> address.startsWith(subject + "."))
                         .count()
                 != 1) {
             throw Invariant.REVOCATIONS.violated(subject + " must have one account, but there are " + addresses);
@@ -173,8 +173,15 @@ public final class People {
     }
 
     private void requireRefused(Machine node, String credential) {
-        if (send(node, credential, "GET /v2/account", Map.of()).status() == 200) {
-            throw Invariant.REVOCATIONS.violated(node + " accepts the revoked credential " + credential);
+        BooleanSupplier isRefused = () -> {
+            int status = send(node, credential, "GET /v2/account", Map.of()).status();
+            if (status == 200) {
+                throw Invariant.REVOCATIONS.violated(node + " accepts the revoked credential " + credential);
+            }
+            return status == 401 || status == 429;
+        };
+        if (!cluster.scheduler().await(isRefused, TIMEOUT)) {
+            throw Invariant.LIVENESS.violated(node + " does not decide on the credential " + credential);
         }
     }
 }
