@@ -110,6 +110,11 @@ test("sorts, filters and disconnects clients, and finds their hot key @long", as
     await expect(page.getByRole("rowheader")).toHaveText(["<b>hot</b>", "warm"]);
     await expect(page.getByRole("link", { name: "warm" })).toHaveAttribute("href", /\/data\/kd2FybQ$/);
     await screenshots(page, "diagnostics-hotkeys");
+
+    web.write("SELECT 3\r\nSET warm three\r\n");
+    await page.getByRole("button", { name: "Sample" }).click();
+    await page.getByRole("row", { name: /warm/ }).getByRole("button", { name: "Open in db3" }).click();
+    await expect(page.getByRole("group", { name: "Content" })).toHaveText("three");
   } finally {
     clearInterval(load);
     worker.destroy();

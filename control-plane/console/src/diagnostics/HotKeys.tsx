@@ -2,7 +2,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { Flame, Play } from "lucide-react";
 import { useState, type ReactNode } from "react";
-import { Link } from "wouter";
+import { Link, useLocation } from "wouter";
 import { useDatabase } from "../api/database";
 import { api } from "../api/http";
 import { fromBase64 } from "../lib/bytes";
@@ -12,7 +12,7 @@ import { Bar } from "../ui/Bar";
 import { Button } from "../ui/Button";
 import { BytesText } from "../ui/BytesText";
 import { Segmented } from "../ui/fields";
-import { Badge, Card, Table } from "../ui/layout";
+import { Card, Table } from "../ui/layout";
 import { MissingNodes } from "../ui/MissingNodes";
 import { useChooseNumber } from "../ui/Numbered";
 import { EmptyState, ErrorState, Loading } from "../ui/states";
@@ -27,12 +27,25 @@ function KeyName({ hot }: { hot: HotKey }): ReactNode {
   const id = useDatabase().database_id;
   const key = fromBase64(hot.key);
   const choose = useChooseNumber();
-  return (
-    <>
-      {hot.db !== 0 && <Badge>db {hot.db}</Badge>}{" "}
-      <Link href={paths.key(id, key)} onClick={() => choose(hot.db)}>
+  const [, navigate] = useLocation();
+  if (hot.db === 0) {
+    return (
+      <Link href={paths.key(id, key)} onClick={() => choose(0)}>
         <BytesText bytes={key} />
       </Link>
+    );
+  }
+  // An address has no number, so a link would open numbered database 0 in a new tab.
+  const show = (): void => {
+    choose(hot.db);
+    navigate(paths.key(id, key));
+  };
+  return (
+    <>
+      <BytesText bytes={key} />{" "}
+      <Button size="sm" onPress={show}>
+        Open in db{hot.db}
+      </Button>
     </>
   );
 }
