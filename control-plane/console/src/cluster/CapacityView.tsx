@@ -39,7 +39,7 @@ function percent(now: number, planned: number): string {
 
 function amounts(resource: Resource, share: number, capacity: number): string {
   return resource === "load"
-    ? `${formatCount(Math.round(share * capacity))} of ${formatCount(Math.round(capacity))} writes/s`
+    ? `${formatCount(Math.round(share * capacity))} of ${formatCount(Math.round(capacity))} units`
     : `${formatBytes(Math.round(share * capacity))} of ${formatBytes(Math.round(capacity))}`;
 }
 
@@ -89,7 +89,7 @@ export function CapacityView(): ReactNode {
         <>
           <Card
             title="Utilization"
-            description="Of the responding nodes: now, and after the planned steps. The working set includes values that can go to disk, so it may exceed 100%."
+            description="Of the responding nodes: now, and after the planned steps. The working set includes values that can go to disk, so it may exceed 100%. A unit of load is one write, or several reads, per second."
             isFlush
           >
             <Table label="Utilization">

@@ -26,7 +26,9 @@ record ClusterCapacity(
             String node,
             String region,
 
-            @Doc("In bytes; the load in writes a second.") Resources capacity,
+            @Doc(
+                    "Bytes, with the smallest memory limit of its region; the load in writes or their equivalent in reads, per second.")
+            Resources capacity,
 
             @Doc("Shares of its capacity; 1 is all of it.") Resources now,
             @Doc("The same after the steps.") Resources planned) {}
