@@ -47,7 +47,13 @@ export function SignIn({ endedBecause }: { endedBecause?: string }): ReactNode {
         {endedBecause && attempt.isIdle && <Notice tone="warning">{endedBecause}</Notice>}
         {provider !== undefined && (
           <>
-            <Button variant="primary" icon={LogIn} isPending={redirect.isPending} onPress={() => redirect.mutate()}>
+            <Button
+              variant="primary"
+              icon={LogIn}
+              autoFocus={token === ""}
+              isPending={redirect.isPending}
+              onPress={() => redirect.mutate()}
+            >
               Continue with {provider}
             </Button>
             {redirect.error && <Notice tone="danger">{messageOf(redirect.error)}</Notice>}
@@ -80,13 +86,15 @@ export function SignIn({ endedBecause }: { endedBecause?: string }): ReactNode {
           <dt>Operator token</dt>
           <dd>The cluster and all databases</dd>
         </dl>
-        <p className="muted small">
-          The demo prints its key when it starts. In a real cluster, ask its operator; see the{" "}
-          <a href="manual/docs/guides/console.html" target="_blank" rel="noreferrer">
-            manual
-          </a>
-          .
-        </p>
+        {provider === undefined && (
+          <p className="muted small">
+            The demo prints its key when it starts. In a real cluster, ask its operator; see the{" "}
+            <a href="manual/docs/guides/console.html" target="_blank" rel="noreferrer">
+              manual
+            </a>
+            .
+          </p>
+        )}
       </Form>
     </main>
   );
