@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { awaitPrinted, clientsIn, copy, hosted } from "./clients";
 import { screenshots } from "./fixtures";
-import { awaitReady, DISTRIBUTION, enableSignIn, freeOffset, PORTS, start } from "./machines";
+import { awaitReady, DISTRIBUTION, freeOffset, PORTS, start } from "./machines";
 import { signIn, startProvider } from "./provider";
 
 const NOBODY = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {};
@@ -60,17 +60,21 @@ test("the page's commands start a cluster, every snippet works over TLS, and a n
       await on(machine, `ln -s ${archive} .\n${block("tar -xzf")}`).output();
     }
 
-    const printed = await on(
-      "laptop",
-      block("meridian init").replace("meridian init", `$& --port-offset ${offset}`),
-    ).output();
+    writeFileSync(join(root, "laptop/client-secret"), provider.settings["client-secret"], { mode: 0o644 });
+    const init = block("meridian init")
+      .replace("meridian init", `$& --port-offset ${offset}`)
+      .replace("https://login.example.com", provider.settings.issuer);
+    const printed = await on("laptop", init).output();
+    expect(printed).toContain([1, 2, 3].map((n) => `  ${consoleOf(n)}/console/\n`).join(""));
     for (const n of [1, 2, 3]) {
       const file = join(root, `127.0.0.${n}/us-east-${n}/node.yaml`);
-      enableSignIn(file, { ...provider.settings, domains: "example.com" });
       appendFileSync(file, "queue: {destinations: {allow: 127.0.0.0/8}}\n");
       nodes.push(on(`127.0.0.${n}`, block("meridian server")));
     }
     await Promise.all([1, 2, 3].map((n) => ready(n)));
+    await page.goto(`${consoleOf(1)}/console/`);
+    await expect(page.getByRole("button", { name: /^Continue with / })).toBeFocused();
+    await page.goto("about:blank");
     await page.goto(/https:\S+#token=\w+/.exec(printed)?.[0] ?? "");
     await expect(page.getByRole("banner")).toContainText("team");
 

@@ -82,7 +82,7 @@ export async function signIn(page: Page, origin: string, login: string) {
   await page.goto(`${origin}/console/favicon.svg`);
   await page.evaluate(() => sessionStorage.clear());
   await page.goto(`${origin}/console/`);
-  await page.getByRole("button", { name: "Continue with Example" }).click();
+  await page.getByRole("button", { name: /^Continue with / }).click();
   await page.getByLabel("Login").fill(login);
   await page.keyboard.press("Enter");
   await page.waitForURL((url) => url.origin === origin && url.search === "");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.control.identity.BootstrapMarker;
+import io.meridian.management.signin.SignInConfig;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
@@ -28,11 +29,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 /** Runs {@code meridian init}, and loads what it writes. The console's browser tests start such clusters. */
 final class InitCommandTest {
@@ -137,6 +140,86 @@ final class InitCommandTest {
         """)
     void badInputWritesNothing(String region, String message) {
         assertThat(init("--region", region)).isEqualTo(2);
+        assertThat(output).contains(message);
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void everyNodeGetsTheProviderAndItsSecret(@TempDir Path home) throws Exception {
+        Path secret = Files.writeString(home.resolve("secret"), "s3cr'et\n");
+        String[] args = ("--region us=127.0.0.1,127.0.0.2 --issuer https://login.example.com/o'a --client-id a'\"%s#{"
+                        + " --domains example.com,Example.org --client-secret-file " + secret)
+                .split(" ", -1);
+
+        assertThat(init(args)).as(output).isZero();
+
+        assertThat(output)
+                .contains("  https://127.0.0.1:8000/console/\n  https://127.0.0.2:8001/console/\n")
+                .doesNotContain("s3cr");
+        new SetupFolder(folder).writeJoiningNode("us-3", Optional.empty(), "127.0.0.3");
+        for (String node : List.of("us-1", "us-2", "us-3")) {
+            SignInConfig provider = configOf(node).management().api().signIn().orElseThrow();
+            assertThat(provider.issuer()).hasToString("https://login.example.com/o'a");
+            assertThat(provider.clientId()).isEqualTo("a'\"%s#{");
+            assertThat(provider.clientSecret()).hasValue("s3cr'et");
+            assertThat(provider.domains()).containsExactlyInAnyOrder("example.com", "example.org");
+        }
+
+        Map<Path, String> before = filesIn(folder);
+        assertThat(init(args)).as(output).isZero();
+        assertThat(init("--region", args[1], "--issuer", "https://other.example.com"))
+                .isEqualTo(2);
+        assertThat(output).contains("sign-in");
+        Files.writeString(secret, "another");
+        assertThat(init(args)).isEqualTo(2);
+        assertThat(output).contains("another client secret");
+        assertThat(filesIn(folder)).isEqualTo(before);
+    }
+
+    @Test
+    void helmGetsTheProviderAndItsSecret(@TempDir Path home) throws Exception {
+        Path secret = Files.writeString(home.resolve("secret"), "abc");
+
+        assertThat(init(
+                        "--for",
+                        "helm",
+                        "--region",
+                        "us",
+                        "--issuer",
+                        "https://a.example",
+                        "--client-secret-file",
+                        secret.toString()))
+                .as(output)
+                .isZero();
+
+        Map<String, Map<String, Map<String, Object>>> values =
+                new Yaml().load(Files.readString(folder.resolve("values.yaml")));
+        assertThat(values)
+                .extractingByKey("config", InstanceOfAssertFactories.MAP)
+                .extractingByKey("management", InstanceOfAssertFactories.MAP)
+                .containsEntry(
+                        "sign-in",
+                        Map.of(
+                                "issuer",
+                                "https://a.example",
+                                "client-id",
+                                "meridian",
+                                "client-secret-file",
+                                "/run/meridian/tokens/client-secret"));
+        assertThat(folder.resolve("secrets.yaml")).content().contains("  client-secret: \"YWJj\"");
+        assertThat(output).contains("Everyone whom an operator invites");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --issuer login.example.com                                  | is not an issuer
+        --issuer https://a.example/.well-known/openid-configuration | is not an issuer
+        --issuer https://a.example --domains @example.com           | is not a list of domains
+        --issuer https://a.example --client-secret-file missing     | cannot be read
+        --domains example.com                                       | need --issuer
+        """)
+    void aBadProviderWritesNothing(String options, String message) {
+        assertThat(init(("--region " + US + " " + options).split(" ", -1))).isEqualTo(2);
         assertThat(output).contains(message);
         assertThat(folder).isEmptyDirectory();
     }

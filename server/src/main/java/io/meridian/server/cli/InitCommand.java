@@ -9,13 +9,16 @@ import io.meridian.server.setup.ClusterSpec;
 import io.meridian.server.setup.ClusterSpec.Member;
 import io.meridian.server.setup.SetupFolder;
 import io.meridian.server.setup.SetupFolder.Platform;
+import io.meridian.server.setup.SignInSpec;
 import io.meridian.store.files.FileErrors;
 import io.meridian.time.NodeClock;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -43,6 +47,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {"", "Without --region it asks. It overwrites no file, so it can be repeated."})
 public final class InitCommand implements Callable<Integer> {
+    private static final String CLIENT_ID = "meridian";
+    private static final int SECRET_BYTES_MAX = 1 << 20;
+
     @Spec
     private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
@@ -70,6 +77,30 @@ public final class InitCommand implements Callable<Integer> {
                     "The name at which clients reach a region, such as a load balancer's (default: its first host).")
     private Map<String, String> publicHosts = new LinkedHashMap<>();
 
+    @Option(
+            names = "--issuer",
+            paramLabel = "URL",
+            description = "The OpenID Connect provider with which people sign in. Without it, they use keys.")
+    private @Nullable String issuer;
+
+    @Option(
+            names = "--domains",
+            paramLabel = "DOMAIN,...",
+            description = "Admits everyone with a verified address in these domains (default: only invited people).")
+    private @Nullable String domains;
+
+    @Option(
+            names = "--client-id",
+            paramLabel = "ID",
+            description = "The console's id at the provider (default: meridian).")
+    private @Nullable String clientId;
+
+    @Option(
+            names = "--client-secret-file",
+            paramLabel = "FILE",
+            description = "A file with that client's secret, which is copied to each node. A public client has none.")
+    private @Nullable Path clientSecretFile;
+
     @Option(names = "--for", paramLabel = "PLATFORM", description = "systemd (the default), compose or helm.")
     private String platform = "systemd";
 
@@ -92,7 +123,7 @@ public final class InitCommand implements Callable<Integer> {
                 ask(target);
             }
             ClusterSpec wanted = new ClusterSpec(
-                    Objects.requireNonNullElse(cluster, "main"), hosts(), publicHosts, account, portOffset);
+                    Objects.requireNonNullElse(cluster, "main"), hosts(), publicHosts, account, portOffset, signIn());
             SetupFolder folder = new SetupFolder(out == null ? Path.of(wanted.cluster()) : out);
             Instant now = NodeClock.ofSystem().instant();
             if (target == Platform.HELM) {
@@ -134,6 +165,61 @@ public final class InitCommand implements Callable<Integer> {
             regions.add(
                     target == Platform.HELM ? region : region + "=" + answer(answers, question, "localhost", areHosts));
             region = answer(answers, "Name of another region, or nothing to finish", "", isRegion);
+        }
+        if (issuer == null) {
+            askForProvider(answers);
+        }
+    }
+
+    private void askForProvider(BufferedReader answers) throws IOException {
+        String url = answer(
+                answers,
+                "Issuer URL of your OpenID Connect provider, or nothing to sign in with keys",
+                "",
+                SignInSpec::requireIssuer);
+        if (url.isEmpty()) {
+            return;
+        }
+        issuer = url;
+        if (clientId == null) {
+            clientId = answer(answers, "Client id", CLIENT_ID, SignInSpec::requireClientId);
+        }
+        if (clientSecretFile == null) {
+            String file = answer(
+                    answers,
+                    "File with the client secret, or nothing for a public client",
+                    "",
+                    name -> readSecret(Path.of(name)));
+            clientSecretFile = file.isEmpty() ? null : Path.of(file);
+        }
+        if (domains == null) {
+            domains = answer(
+                    answers,
+                    "E-mail domains to admit, or nothing to admit only invited people",
+                    "",
+                    SignInSpec::requireDomains);
+        }
+    }
+
+    private Optional<SignInSpec> signIn() {
+        if (issuer == null) {
+            if (domains != null || clientId != null || clientSecretFile != null) {
+                throw new IllegalArgumentException("--domains, --client-id and --client-secret-file need --issuer");
+            }
+            return Optional.empty();
+        }
+        return Optional.of(new SignInSpec(
+                issuer,
+                Objects.requireNonNullElse(clientId, CLIENT_ID),
+                Optional.ofNullable(clientSecretFile).map(InitCommand::readSecret),
+                Optional.ofNullable(domains).filter(text -> !text.isEmpty())));
+    }
+
+    private static String readSecret(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(SECRET_BYTES_MAX), StandardCharsets.UTF_8).strip();
+        } catch (IOException failed) {
+            throw new IllegalArgumentException("the client secret cannot be read: " + FileErrors.text(failed), failed);
         }
     }
 
@@ -196,7 +282,11 @@ public final class InitCommand implements Callable<Integer> {
         String console =
                 target == Platform.HELM ? reportHelm(wanted, folder, text) : reportNodes(wanted, target, folder, text);
         text.println();
-        text.println("Then sign in as " + wanted.account() + ":");
+        wanted.signIn()
+                .ifPresent(provider ->
+                        reportSignIn(provider, target == Platform.HELM ? List.of(console) : consolesOf(wanted), text));
+        text.println((wanted.signIn().isPresent() ? "Or" : "Then") + " sign in with the key of the account "
+                + wanted.account() + ":");
         text.println("  " + console + "/console/#token="
                 + Files.readString(folder.accountKey()).strip());
         text.println("Your browser warns until it trusts " + folder.authority() + ".");
@@ -212,6 +302,24 @@ public final class InitCommand implements Callable<Integer> {
                     + ", or set a later 'bootstrap.deadline'.");
         }
         text.flush();
+    }
+
+    /** The URLs of the console, starting with the one that people are given. */
+    private static List<String> consolesOf(ClusterSpec wanted) {
+        return Stream.concat(wanted.hosts().keySet().stream().map(wanted::shownFor), wanted.members().stream())
+                .map(SetupFolder::consoleOf)
+                .distinct()
+                .toList();
+    }
+
+    private static void reportSignIn(SignInSpec provider, List<String> consoles, PrintWriter text) {
+        text.println("At " + provider.issuer() + ", give the client " + provider.clientId() + " these redirect URIs:");
+        consoles.forEach(console -> text.println("  " + console + "/console/"));
+        text.println(provider.domains()
+                        .map(admitted -> "Everyone with an address in " + admitted)
+                        .orElse("Everyone whom an operator invites")
+                + " can then sign in at the first of them.");
+        text.println();
     }
 
     /** Returns the console's URL. */
@@ -238,6 +346,12 @@ public final class InitCommand implements Callable<Integer> {
                                     + Terminal.word(
                                             own.resolve(SetupFolder.CONFIG).toString()));
         }
+        wanted.hosts().forEach((region, hosts) -> {
+            if (isCopied && hosts.size() > 1 && !wanted.publicHosts().containsKey(region)) {
+                text.println("Clients of " + region + " are given only " + hosts.getFirst()
+                        + ". To survive its loss, they need a load balancer: see --public-host.");
+            }
+        });
         return SetupFolder.consoleOf(wanted.shownFor(nodes.getFirst().region()));
     }
 

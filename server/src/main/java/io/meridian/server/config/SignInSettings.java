@@ -28,20 +28,26 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The settings for signing in with OpenID Connect. */
-final class SignInSettings {
+public final class SignInSettings {
     static final SettingTable TABLE = new SettingTable();
 
     private static final String SECTION = "management.sign-in";
     private static final String GROUPS = SECTION + ".groups";
     private static final int FILE_BYTES_MAX = 1 << 20;
 
+    public static final SettingType<URI> ISSUER_URL = new SettingType<>(
+            "an https URL without a query or /.well-known/; http only on this machine",
+            SignInSettings::parseIssuer,
+            false);
+    public static final SettingType<List<String>> DOMAIN_LIST =
+            SettingType.list("domains separated by commas, like example.com", SignInSettings::parseDomains, false);
+
     private static final SettingType<String> TEXT =
             new SettingType<>("a text of 1 to 255 printable characters", SignInSettings::parseText, false);
 
     private static final Setting<URI> ISSUER = TABLE.optional(
             SECTION + ".issuer",
-            new SettingType<>(
-                    "an https URL without a query; http only on this machine", SignInSettings::parseIssuer, false),
+            ISSUER_URL,
             "The OpenID Connect provider with which people [sign in](../operations/sign-in.md), exactly as it names itself.");
     private static final Setting<String> NAME =
             TABLE.optional(SECTION + ".name", TEXT, "The provider's name in the console. If unset, the issuer's host.");
@@ -64,7 +70,7 @@ final class SignInSettings {
             "The scopes to request. Some providers send groups only for the scope `groups`.");
     private static final Setting<List<String>> DOMAINS = TABLE.optional(
             SECTION + ".domains",
-            SettingType.list("domains separated by commas, like example.com", SignInSettings::parseDomains, false),
+            DOMAIN_LIST,
             "Admits everyone with a verified e-mail address in exactly these domains.");
     private static final Setting<String> GROUPS_CLAIM = TABLE.withDefault(
             SECTION + ".groups-claim", SettingType.WORD, "groups", "The claim that lists a person's groups.");
@@ -177,6 +183,7 @@ final class SignInSettings {
     private static URI parseIssuer(String text) {
         URI url = URI.create(text);
         if (!SignInConfig.isSafe(url)
+                || url.getRawPath().contains("/.well-known/")
                 || url.getRawQuery() != null
                 || url.getRawFragment() != null
                 || url.getRawUserInfo() != null) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
 
@@ -24,7 +25,8 @@ public record ClusterSpec(
         SequencedMap<String, List<String>> hosts,
         Map<String, String> publicHosts,
         String account,
-        int portOffset) {
+        int portOffset,
+        Optional<SignInSpec> signIn) {
     private static final Pattern DNS_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]*(\\.[A-Za-z0-9][A-Za-z0-9-]*)*");
 
     /** A node and its ports. Nodes that share a host have consecutive offsets. */

@@ -171,7 +171,14 @@ final class NodeYaml {
         return cluster().equals(spec.cluster())
                 && lists(spec.members())
                 && find("management", "accounts", spec.account()).isPresent()
+                && spec.signIn().map(this::has).orElse(true)
                 && shown().host().equals(spec.shownFor(member().region()).host());
+    }
+
+    private boolean has(SignInSpec signIn) {
+        return section("management", "sign-in")
+                .entrySet()
+                .containsAll(signIn.settings("secrets").entrySet());
     }
 
     /** Whether these are the nodes under {@code regions}. */

@@ -41,6 +41,7 @@ public final class SetupFolder {
 
     static final String OPERATOR_TOKEN = "operator-token";
     static final String ACCOUNT_KEY = "account-key";
+    static final String CLIENT_SECRET = "client-secret";
     static final List<String> NODE_SECRETS = List.of("peer-secret", "token-key", "backup-key");
 
     /** Long enough to copy the folders after a weekend; the marker file guards a cluster meanwhile. */
@@ -134,17 +135,19 @@ public final class SetupFolder {
         for (NodeYaml existing : nodes()) {
             if (!existing.isJoining() && !existing.describes(spec)) {
                 throw new IllegalArgumentException(root
-                        + " has the files of a cluster with another name, account or public host, or other nodes: edit them, choose "
+                        + " has the files of a cluster with another name, account, sign-in or public host, or other nodes: edit them, choose "
                         + "another --out, or add a node with 'meridian join-token'");
             }
         }
+        List<String> secrets = new ArrayList<>(NODE_SECRETS);
+        secrets.addAll(storeClientSecret(spec));
         String operator = digestOf(OPERATOR_TOKEN);
         String account = digestOf(ACCOUNT_KEY);
         var _ = authorityOf(spec.cluster())
                 .commonHosts(List.copyOf(spec.publicHosts().values()));
         for (Member node : members) {
             Path folder = root.resolve(node.name());
-            for (String name : NODE_SECRETS) {
+            for (String name : secrets) {
                 create(folder.resolve("secrets").resolve(name), secret(name) + "\n");
             }
             addCertificates(spec.cluster(), node);
@@ -167,12 +170,23 @@ public final class SetupFolder {
         Path values = root.resolve("values.yaml");
         String regions = Templates.helmRegions(spec);
         if (Files.exists(values)
-                && !Stream.of(regions, "\"" + spec.account() + "\":", Templates.helmUrls(spec))
+                && !Stream.of(
+                                regions,
+                                "\"" + spec.account() + "\":",
+                                Templates.helmUrls(spec),
+                                Templates.helmSignIn(spec))
                         .allMatch(Files.readString(values)::contains)) {
             throw new IllegalArgumentException(
                     root
-                            + " has the values of a cluster with another name, account or public host, or other regions: edit them, or choose another --out");
+                            + " has the values of a cluster with another name, account, sign-in or public host, or other regions: edit them, or choose another --out");
         }
+        Map<String, String> tokens = new LinkedHashMap<>();
+        for (String name : storeClientSecret(spec)) {
+            tokens.put(name, secret(name));
+        }
+        tokens.put("default", secret("database-token"));
+        tokens.put("token-key", secret("token-key"));
+        tokens.put("backup-key", secret("backup-key"));
         Path certs = root.resolve("certs");
         CertificateAuthority authority = authorityOf(spec.cluster());
         if (Files.notExists(certs.resolve("pod.pem"))) {
@@ -180,15 +194,7 @@ public final class SetupFolder {
         }
         Map<String, Map<String, String>> secrets = new LinkedHashMap<>();
         secrets.put("meridian-peers", Map.of("secret", secret("peer-secret")));
-        secrets.put(
-                "meridian-tokens",
-                Map.of(
-                        "default",
-                        secret("database-token"),
-                        "token-key",
-                        secret("token-key"),
-                        "backup-key",
-                        secret("backup-key")));
+        secrets.put("meridian-tokens", tokens);
         secrets.put(
                 "meridian-certificates",
                 Map.of(
@@ -197,6 +203,20 @@ public final class SetupFolder {
                         "ca.crt", Files.readString(authority())));
         create(root.resolve("secrets.yaml"), Templates.kubernetesSecrets(secrets));
         create(values, Templates.helmValues(spec, digestOf(OPERATOR_TOKEN), digestOf(ACCOUNT_KEY), deadlineAfter(now)));
+    }
+
+    /** Returns the secret's name, if the provider's client has one. */
+    private List<String> storeClientSecret(ClusterSpec spec) throws IOException {
+        Optional<String> secret = spec.signIn().flatMap(SignInSpec::clientSecret);
+        if (secret.isEmpty()) {
+            return List.of();
+        }
+        Path file = root.resolve("secrets").resolve(CLIENT_SECRET);
+        if (!createPrivateFile(file, secret.get() + "\n")) {
+            throw new IllegalArgumentException(
+                    file + " holds another client secret: replace it and its copies, or choose another --out");
+        }
+        return List.of(CLIENT_SECRET);
     }
 
     /** The nodes that the cluster has started with. */

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 final class Templates {
     private static final String SERVICES = ".meridian.svc.cluster.local";
 
+    private static final String SIGN_IN_EXAMPLE =
+            "  # sign-in: {issuer: \"https://login.example.com\", client-id: meridian, "
+                    + "client-secret-file: secrets/client-secret, domains: \"example.com\"}\n";
+
     private Templates() {}
 
     /** Takes the digests of the operator's token and the account's key, which no node needs to have. */
@@ -63,23 +67,36 @@ final class Templates {
                 %s: {key-sha256: "%s"}
               # The addresses that clients are given. A name for all of a region's nodes survives the loss of one.
               regions:
-            %s  # sign-in: {issuer: "https://login.example.com", client-id: meridian, client-secret-file: secrets/client-secret, domains: example.com}
-            backup:
+            %s%sbackup:
               key-file: secrets/backup-key
               accept-unencrypted: false
               # Backups start once there is a target, which all nodes share:
               # s3: {bucket: my-backups, region: us-east-1}
             """.formatted(
-                        spec.cluster(),
-                        node.name(),
-                        flow(node.listen()),
-                        kafka,
-                        deadline,
-                        regions,
-                        operator,
-                        spec.account(),
-                        account,
-                        urls);
+                spec.cluster(),
+                node.name(),
+                flow(node.listen()),
+                kafka,
+                deadline,
+                regions,
+                operator,
+                spec.account(),
+                account,
+                urls,
+                spec.signIn().map(signIn -> signIn(signIn, "secrets").indent(2)).orElse(SIGN_IN_EXAMPLE));
+    }
+
+    private static String signIn(SignInSpec signIn, String secrets) {
+        StringBuilder text = new StringBuilder("sign-in:\n");
+        signIn.settings(secrets)
+                .forEach((name, value) -> text.append("  %s: '%s'\n".formatted(name, value.replace("'", "''"))));
+        return text.toString();
+    }
+
+    static String helmSignIn(ClusterSpec spec) {
+        return spec.signIn()
+                .map(signIn -> signIn(signIn, "/run/meridian/tokens").indent(4))
+                .orElse("");
     }
 
     private static String urls(String region, HostPort resp, HostPort rest) {
@@ -206,7 +223,8 @@ final class Templates {
                 accounts:
                   "%s": {key-sha256: "%s"}
                 regions:
-            %s""".formatted(helmRegions(spec), Member.REST, deadline, operator, spec.account(), account, urls);
+            %s%s""".formatted(
+                helmRegions(spec), Member.REST, deadline, operator, spec.account(), account, urls, helmSignIn(spec));
     }
 
     /** @param secrets the keys and values of each Secret */
