@@ -14,16 +14,20 @@ import io.meridian.server.setup.JoinToken;
 import io.meridian.server.setup.SetupFolder;
 import io.meridian.server.tls.CertificateAuthority;
 import io.meridian.server.tls.Certificates;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,9 +171,11 @@ final class InitCommandTest {
 
         Map<Path, String> before = filesIn(folder);
         assertThat(init(args)).as(output).isZero();
-        assertThat(init("--region", args[1], "--issuer", "https://other.example.com"))
+        assertThat(init(Arrays.copyOf(args, args.length - 4)))
+                .as("fewer options")
                 .isEqualTo(2);
-        assertThat(output).contains("sign-in");
+        assertThat(init("--region", args[1])).as("no provider").isEqualTo(2);
+        assertThat(output).contains("other sign-in options");
         Files.writeString(secret, "another");
         assertThat(init(args)).isEqualTo(2);
         assertThat(output).contains("another client secret");
@@ -208,6 +214,42 @@ final class InitCommandTest {
                                 "/run/meridian/tokens/client-secret"));
         assertThat(folder.resolve("secrets.yaml")).content().contains("  client-secret: \"YWJj\"");
         assertThat(output).contains("Everyone whom an operator invites");
+
+        assertThat(init("--for", "helm", "--region", "us")).isEqualTo(2);
+        assertThat(init("--for", "helm", "--region", "us", "--issuer", "https://a.example"))
+                .isEqualTo(2);
+        Files.writeString(folder.resolve("secrets.yaml"), "# without the client secret");
+        assertThat(init(
+                        "--for",
+                        "helm",
+                        "--region",
+                        "us",
+                        "--issuer",
+                        "https://a.example",
+                        "--client-secret-file",
+                        secret.toString()))
+                .isEqualTo(2);
+        assertThat(output).contains("other sign-in options");
+    }
+
+    @Test
+    void theRestOfTheProviderIsAskedForUntilTheAnswersAreValid(@TempDir Path home) throws Exception {
+        Path empty = Files.createFile(home.resolve("empty"));
+        Path secret = Files.writeString(home.resolve("secret"), "\uFEFFabc\r\n");
+        String answers = String.join(
+                "\n", "", "", "", "", "", "pasted-secret", empty.toString(), secret.toString(), "example.com");
+        InputStream usual = System.in;
+        System.setIn(new ByteArrayInputStream(answers.getBytes(Charset.defaultCharset())));
+        try {
+            assertThat(init("--issuer", "https://a.example")).as(output).isZero();
+        } finally {
+            System.setIn(usual);
+        }
+
+        SignInConfig provider = configOf("local-1").management().api().signIn().orElseThrow();
+        assertThat(provider.clientSecret()).hasValue("abc");
+        assertThat(provider.domains()).containsExactly("example.com");
+        assertThat(output).doesNotContain("pasted-secret");
     }
 
     @ParameterizedTest

@@ -166,21 +166,21 @@ public final class InitCommand implements Callable<Integer> {
                     target == Platform.HELM ? region : region + "=" + answer(answers, question, "localhost", areHosts));
             region = answer(answers, "Name of another region, or nothing to finish", "", isRegion);
         }
-        if (issuer == null) {
-            askForProvider(answers);
-        }
+        askForProvider(answers);
     }
 
     private void askForProvider(BufferedReader answers) throws IOException {
-        String url = answer(
-                answers,
-                "Issuer URL of your OpenID Connect provider, or nothing to sign in with keys",
-                "",
-                SignInSpec::requireIssuer);
-        if (url.isEmpty()) {
-            return;
+        if (issuer == null) {
+            String url = answer(
+                    answers,
+                    "Issuer URL of your OpenID Connect provider, or nothing to sign in with keys",
+                    "",
+                    SignInSpec::requireIssuer);
+            if (url.isEmpty()) {
+                return;
+            }
+            issuer = url;
         }
-        issuer = url;
         if (clientId == null) {
             clientId = answer(answers, "Client id", CLIENT_ID, SignInSpec::requireClientId);
         }
@@ -189,8 +189,8 @@ public final class InitCommand implements Callable<Integer> {
                     answers,
                     "File with the client secret, or nothing for a public client",
                     "",
-                    name -> readSecret(Path.of(name)));
-            clientSecretFile = file.isEmpty() ? null : Path.of(file);
+                    name -> SignInSpec.requireSecret(readSecret(typedPath(name))));
+            clientSecretFile = file.isEmpty() ? null : typedPath(file);
         }
         if (domains == null) {
             domains = answer(
@@ -215,11 +215,21 @@ public final class InitCommand implements Callable<Integer> {
                 Optional.ofNullable(domains).filter(text -> !text.isEmpty())));
     }
 
+    /** No shell has expanded an answer. */
+    private static Path typedPath(String text) {
+        String home = Objects.requireNonNullElse(System.getenv("HOME"), "~");
+        return Path.of(text.startsWith("~/") ? home + text.substring(1) : text);
+    }
+
     private static String readSecret(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(SECRET_BYTES_MAX), StandardCharsets.UTF_8).strip();
-        } catch (IOException failed) {
-            throw new IllegalArgumentException("the client secret cannot be read: " + FileErrors.text(failed), failed);
+            return new String(in.readNBytes(SECRET_BYTES_MAX), StandardCharsets.UTF_8)
+                    .replace("\uFEFF", "")
+                    .strip();
+        } catch (IOException _) {
+            // The reason would quote the name, which may be the secret itself.
+            throw new IllegalArgumentException(
+                    "the client secret cannot be read: save it in a file, and give that file's name");
         }
     }
 
@@ -283,8 +293,10 @@ public final class InitCommand implements Callable<Integer> {
                 target == Platform.HELM ? reportHelm(wanted, folder, text) : reportNodes(wanted, target, folder, text);
         text.println();
         wanted.signIn()
-                .ifPresent(provider ->
-                        reportSignIn(provider, target == Platform.HELM ? List.of(console) : consolesOf(wanted), text));
+                .ifPresent(provider -> reportSignIn(
+                        provider,
+                        target == Platform.HELM ? helmConsolesOf(wanted, console) : consolesOf(wanted),
+                        text));
         text.println((wanted.signIn().isPresent() ? "Or" : "Then") + " sign in with the key of the account "
                 + wanted.account() + ":");
         text.println("  " + console + "/console/#token="
@@ -309,6 +321,15 @@ public final class InitCommand implements Callable<Integer> {
         return Stream.concat(wanted.hosts().keySet().stream().map(wanted::shownFor), wanted.members().stream())
                 .map(SetupFolder::consoleOf)
                 .distinct()
+                .toList();
+    }
+
+    private static List<String> helmConsolesOf(ClusterSpec wanted, String forwarded) {
+        return Stream.concat(
+                        Stream.of(forwarded),
+                        wanted.publicHosts().entrySet().stream()
+                                .map(host -> SetupFolder.consoleOf(
+                                        new Member(host.getKey(), host.getKey(), host.getValue(), 0))))
                 .toList();
     }
 

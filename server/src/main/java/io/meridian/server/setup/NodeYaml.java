@@ -171,14 +171,15 @@ final class NodeYaml {
         return cluster().equals(spec.cluster())
                 && lists(spec.members())
                 && find("management", "accounts", spec.account()).isPresent()
-                && spec.signIn().map(this::has).orElse(true)
                 && shown().host().equals(spec.shownFor(member().region()).host());
     }
 
-    private boolean has(SignInSpec signIn) {
-        return section("management", "sign-in")
-                .entrySet()
-                .containsAll(signIn.settings("secrets").entrySet());
+    /** Whether those settings of the sign-in that {@code init} has options for are as it would write them. */
+    boolean hasSignInOf(ClusterSpec spec) {
+        Map<Object, Object> written = section("management", "sign-in");
+        written.keySet().retainAll(SignInSpec.SETTINGS);
+        return written.equals(
+                spec.signIn().map(signIn -> signIn.settings("secrets")).orElse(Map.of()));
     }
 
     /** Whether these are the nodes under {@code regions}. */

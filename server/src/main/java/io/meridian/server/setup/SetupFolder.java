@@ -135,8 +135,11 @@ public final class SetupFolder {
         for (NodeYaml existing : nodes()) {
             if (!existing.isJoining() && !existing.describes(spec)) {
                 throw new IllegalArgumentException(root
-                        + " has the files of a cluster with another name, account, sign-in or public host, or other nodes: edit them, choose "
+                        + " has the files of a cluster with another name, account or public host, or other nodes: edit them, choose "
                         + "another --out, or add a node with 'meridian join-token'");
+            }
+            if (!existing.isJoining() && !existing.hasSignInOf(spec)) {
+                throw otherSignIn();
             }
         }
         List<String> secrets = new ArrayList<>(NODE_SECRETS);
@@ -170,15 +173,20 @@ public final class SetupFolder {
         Path values = root.resolve("values.yaml");
         String regions = Templates.helmRegions(spec);
         if (Files.exists(values)
-                && !Stream.of(
-                                regions,
-                                "\"" + spec.account() + "\":",
-                                Templates.helmUrls(spec),
-                                Templates.helmSignIn(spec))
+                && !Stream.of(regions, "\"" + spec.account() + "\":", Templates.helmUrls(spec))
                         .allMatch(Files.readString(values)::contains)) {
             throw new IllegalArgumentException(
                     root
-                            + " has the values of a cluster with another name, account, sign-in or public host, or other regions: edit them, or choose another --out");
+                            + " has the values of a cluster with another name, account or public host, or other regions: edit them, or choose another --out");
+        }
+        Path secretsFile = root.resolve("secrets.yaml");
+        boolean hasClientSecret =
+                spec.signIn().flatMap(SignInSpec::clientSecret).isPresent();
+        if ((Files.exists(values) && !Templates.hasHelmSignIn(Files.readString(values), spec))
+                || (hasClientSecret
+                        && Files.exists(secretsFile)
+                        && !Files.readString(secretsFile).contains(CLIENT_SECRET + ":"))) {
+            throw otherSignIn();
         }
         Map<String, String> tokens = new LinkedHashMap<>();
         for (String name : storeClientSecret(spec)) {
@@ -201,8 +209,14 @@ public final class SetupFolder {
                         "tls.crt", Files.readString(certs.resolve("pod.pem")),
                         "tls.key", Files.readString(certs.resolve("pod-key.pem")),
                         "ca.crt", Files.readString(authority())));
-        create(root.resolve("secrets.yaml"), Templates.kubernetesSecrets(secrets));
+        create(secretsFile, Templates.kubernetesSecrets(secrets));
         create(values, Templates.helmValues(spec, digestOf(OPERATOR_TOKEN), digestOf(ACCOUNT_KEY), deadlineAfter(now)));
+    }
+
+    private IllegalArgumentException otherSignIn() {
+        return new IllegalArgumentException(
+                root + " was written with other sign-in options, or its sign-in was edited: repeat those "
+                        + "options, choose another --out, or edit its files as docs/operations/sign-in.md says");
     }
 
     /** Returns the secret's name, if the provider's client has one. */

@@ -4,6 +4,7 @@ package io.meridian.server.setup;
 import io.meridian.server.config.SignInSettings;
 import io.meridian.server.config.schema.SettingType;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,11 +16,18 @@ import java.util.Optional;
  * @param domains separated by commas; without them, only invited people are admitted
  */
 public record SignInSpec(String issuer, String clientId, Optional<String> clientSecret, Optional<String> domains) {
+    /** The names that {@link #settings} may have. */
+    static final List<String> SETTINGS = List.of("issuer", "client-id", "client-secret-file", "domains");
+
     public SignInSpec {
         requireIssuer(issuer);
         requireClientId(clientId);
         domains.ifPresent(SignInSpec::requireDomains);
-        if (!clientSecret.map(SettingType.WORD::accepts).orElse(true)) {
+        clientSecret.ifPresent(SignInSpec::requireSecret);
+    }
+
+    public static void requireSecret(String text) {
+        if (!SettingType.WORD.accepts(text)) {
             throw new IllegalArgumentException("the file with the client secret must hold exactly one word");
         }
     }

@@ -93,7 +93,12 @@ final class Templates {
         return text.toString();
     }
 
-    static String helmSignIn(ClusterSpec spec) {
+    /** Whether the values have the sign-in that this cluster would get, which is at their end. */
+    static boolean hasHelmSignIn(String values, ClusterSpec spec) {
+        return spec.signIn().isPresent() ? values.endsWith(helmSignIn(spec)) : !values.contains("sign-in:");
+    }
+
+    private static String helmSignIn(ClusterSpec spec) {
         return spec.signIn()
                 .map(signIn -> signIn(signIn, "/run/meridian/tokens").indent(4))
                 .orElse("");
