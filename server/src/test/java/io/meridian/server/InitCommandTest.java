@@ -218,18 +218,14 @@ final class InitCommandTest {
         assertThat(init("--for", "helm", "--region", "us")).isEqualTo(2);
         assertThat(init("--for", "helm", "--region", "us", "--issuer", "https://a.example"))
                 .isEqualTo(2);
-        Files.writeString(folder.resolve("secrets.yaml"), "# without the client secret");
-        assertThat(init(
-                        "--for",
-                        "helm",
-                        "--region",
-                        "us",
-                        "--issuer",
-                        "https://a.example",
-                        "--client-secret-file",
-                        secret.toString()))
-                .isEqualTo(2);
         assertThat(output).contains("other sign-in options");
+        String[] same =
+                ("--for helm --region us --issuer https://a.example --client-secret-file " + secret).split(" ", -1);
+        Files.writeString(folder.resolve("values.yaml"), "resources: {}\n", StandardOpenOption.APPEND);
+        assertThat(init(same)).as(output).isZero();
+        Files.writeString(folder.resolve("secrets.yaml"), "# edited");
+        assertThat(init(same)).isEqualTo(2);
+        assertThat(output).contains("lacks the client secret");
     }
 
     @Test

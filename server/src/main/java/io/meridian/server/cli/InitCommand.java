@@ -226,10 +226,12 @@ public final class InitCommand implements Callable<Integer> {
             return new String(in.readNBytes(SECRET_BYTES_MAX), StandardCharsets.UTF_8)
                     .replace("\uFEFF", "")
                     .strip();
-        } catch (IOException _) {
-            // The reason would quote the name, which may be the secret itself.
+        } catch (IOException failed) {
+            // A name that no file has may be the secret itself, so it is not quoted.
             throw new IllegalArgumentException(
-                    "the client secret cannot be read: save it in a file, and give that file's name");
+                    Files.exists(file)
+                            ? "the client secret cannot be read: " + FileErrors.text(failed)
+                            : "the client secret cannot be read, because there is no such file: save it in one, and give its name");
         }
     }
 
@@ -287,6 +289,9 @@ public final class InitCommand implements Callable<Integer> {
     private void report(ClusterSpec wanted, Platform target, SetupFolder folder, Instant now) throws IOException {
         PrintWriter text = spec.commandLine().getOut();
         folder.kept().forEach(file -> text.println("Kept " + file + " as it was."));
+        if (!folder.kept().isEmpty()) {
+            text.println("Any file that was missing has been written again, without your changes to the others.");
+        }
         text.println("Wrote " + folder.root() + ". Keep it private: it has the CA's key and every secret.");
         text.println();
         String console =

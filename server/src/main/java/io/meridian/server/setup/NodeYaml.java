@@ -176,10 +176,19 @@ final class NodeYaml {
 
     /** Whether those settings of the sign-in that {@code init} has options for are as it would write them. */
     boolean hasSignInOf(ClusterSpec spec) {
-        Map<Object, Object> written = section("management", "sign-in");
+        return hasSignIn(spec, "secrets", "management", "sign-in");
+    }
+
+    /** The same for a file of Helm values. */
+    boolean hasHelmSignInOf(ClusterSpec spec) {
+        return hasSignIn(spec, Templates.HELM_SECRETS, "config", "management", "sign-in");
+    }
+
+    private boolean hasSignIn(ClusterSpec spec, String secrets, String... path) {
+        Map<Object, Object> written = section(path);
         written.keySet().retainAll(SignInSpec.SETTINGS);
         return written.equals(
-                spec.signIn().map(signIn -> signIn.settings("secrets")).orElse(Map.of()));
+                spec.signIn().map(signIn -> signIn.settings(secrets)).orElse(Map.of()));
     }
 
     /** Whether these are the nodes under {@code regions}. */

@@ -182,11 +182,14 @@ public final class SetupFolder {
         Path secretsFile = root.resolve("secrets.yaml");
         boolean hasClientSecret =
                 spec.signIn().flatMap(SignInSpec::clientSecret).isPresent();
-        if ((Files.exists(values) && !Templates.hasHelmSignIn(Files.readString(values), spec))
-                || (hasClientSecret
-                        && Files.exists(secretsFile)
-                        && !Files.readString(secretsFile).contains(CLIENT_SECRET + ":"))) {
+        if (Files.exists(values) && !NodeYaml.read(values).hasHelmSignInOf(spec)) {
             throw otherSignIn();
+        }
+        if (hasClientSecret
+                && Files.exists(secretsFile)
+                && !Files.readString(secretsFile).contains(CLIENT_SECRET + ":")) {
+            throw new IllegalArgumentException(
+                    secretsFile + " lacks the client secret: delete that file, and repeat this command");
         }
         Map<String, String> tokens = new LinkedHashMap<>();
         for (String name : storeClientSecret(spec)) {

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 
 /** The texts of the files that {@code meridian init} writes. */
 final class Templates {
+    static final String HELM_SECRETS = "/run/meridian/tokens";
+
     private static final String SERVICES = ".meridian.svc.cluster.local";
 
     private static final String SIGN_IN_EXAMPLE =
@@ -93,14 +95,9 @@ final class Templates {
         return text.toString();
     }
 
-    /** Whether the values have the sign-in that this cluster would get, which is at their end. */
-    static boolean hasHelmSignIn(String values, ClusterSpec spec) {
-        return spec.signIn().isPresent() ? values.endsWith(helmSignIn(spec)) : !values.contains("sign-in:");
-    }
-
     private static String helmSignIn(ClusterSpec spec) {
         return spec.signIn()
-                .map(signIn -> signIn(signIn, "/run/meridian/tokens").indent(4))
+                .map(signIn -> signIn(signIn, HELM_SECRETS).indent(4))
                 .orElse("");
     }
 
