@@ -138,6 +138,11 @@ public final class Members {
         return hasDiverged && epochStart.isFinal(configuration.desired().epoch());
     }
 
+    /** See {@link Applier#needsReopen}. */
+    public boolean needsReopen() {
+        return applier.needsReopen();
+    }
+
     /** Like {@link #hasDiverged}, for a replica that has just started. Blocks for a few seconds at most. */
     public boolean hasDivergedAtStart() {
         if (hasDiverged) {

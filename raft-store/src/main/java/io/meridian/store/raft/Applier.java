@@ -98,6 +98,7 @@ public final class Applier extends StateMachineAdapter {
     private volatile long replayedIndex;
     private volatile MemoryPauses.@Nullable Account memory;
     private volatile @Nullable SnapshotRecovery recovery;
+    private volatile boolean lacksFile;
     // The index of the last snapshot that the recovery has provided. The log may not have reached it yet.
     private volatile long recoveredIndex;
     // Entries up to this index are being reapplied after a pause; listeners were notified the first time.
@@ -169,7 +170,13 @@ public final class Applier extends StateMachineAdapter {
     /** Lets the replica outlast the loss of a sleeping database's file. Call it before Raft starts. */
     public void recoverWith(SnapshotRecovery source) {
         recovery = source;
-        sleep.fallBackOn(() -> source.fetch().isPresent());
+        sleep.fallBackOn(() -> source.fetch().isPresent() || source.isLeftBehind());
+    }
+
+    /** Whether the replica has stopped for lack of a file, and can follow a failover only when it is opened again. */
+    public boolean needsReopen() {
+        SnapshotRecovery source = recovery;
+        return lacksFile && source != null && source.isLeftBehind();
     }
 
     /** Whether the state comes from a peer's snapshot that has entries beyond this index. */
@@ -217,9 +224,8 @@ public final class Applier extends StateMachineAdapter {
                 // A pause ends the retries of a segment write. It drops the state, so the entry is applied again.
                 boolean isDeferred = broken instanceof IOException && state.isPaused();
                 if (!isDeferred && !recoverFrom(broken, entries.getIndex())) {
-                    String what = broken instanceof NewerVersionException
-                                    || broken instanceof WakeException
-                                    || broken instanceof ColdValueException
+                    lacksFile = broken instanceof WakeException || broken instanceof ColdValueException;
+                    String what = broken instanceof NewerVersionException || lacksFile
                             ? broken.getMessage()
                             : broken.toString();
                     fail(

@@ -61,6 +61,8 @@ public final class SnapshotRecovery {
 
     private final StoreContext context;
     private final String group;
+    private final ReplicaFolder folder;
+    private final long epochAtStart;
     private final Path directory;
     private final RaftMember raft;
     private final AppliedState state;
@@ -83,6 +85,8 @@ public final class SnapshotRecovery {
             Runnable resign) {
         this.context = context;
         this.group = raft.configuration().desired().group();
+        this.folder = folder;
+        this.epochAtStart = raft.configuration().desired().epoch().getNumber();
         this.directory = folder.directory().resolve("recovery");
         this.raft = raft;
         this.state = state;
@@ -103,11 +107,21 @@ public final class SnapshotRecovery {
         return Optional.ofNullable(received);
     }
 
+    /**
+     * Whether the group has been failed over since this replica was opened, and the replica has not followed. Waiting
+     * for a snapshot is then in vain: the peers have left this log's history, and the replica cannot follow them while
+     * its applier waits. Any thread.
+     */
+    boolean isLeftBehind() {
+        return raft.configuration().desired().epoch().getNumber() > Math.max(epochAtStart, folder.epoch());
+    }
+
     /** Repeats {@link #fetch} for a while if there are peers, and returns whether it has succeeded. */
     boolean await() {
         long startedNanos = context.clock().nanos();
         while (fetch().isEmpty()) {
             if (sleep.isStopped()
+                    || isLeftBehind()
                     || raft.configuration().desired().nodes().size() == 1
                     || context.clock().nanos() - startedNanos > AWAIT_NANOS) {
                 return false;

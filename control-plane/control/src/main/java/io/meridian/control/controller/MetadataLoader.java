@@ -357,6 +357,9 @@ public final class MetadataLoader implements AutoCloseable {
                     known, version -> acknowledged.regionsWithout(version, now).isEmpty());
             if (store.replicas().stream().anyMatch(replica -> replica.members().hasDiverged())) {
                 node.reopen("a group has failed over without entries that this node has");
+            } else if (store.replicas().stream()
+                    .anyMatch(replica -> replica.members().needsReopen())) {
+                node.reopen("a group has failed over while its replica here was waiting for a lost file");
             } else if (store.choosesKeptReplica()) {
                 node.reopen("a replica that it had set aside belongs to a group that the cluster has adopted");
             }
