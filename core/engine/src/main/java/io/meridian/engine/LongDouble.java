@@ -22,7 +22,7 @@ public final class LongDouble {
     /** Every finite number is below two to the power of this. */
     private static final int EXPONENT_END = 16384;
     /** The size of Redis' parse buffer, including the terminating NUL (MAX_LONG_DOUBLE_CHARS). */
-    private static final int TEXT_END = 5 * 1024;
+    public static final int TEXT_END = 5 * 1024;
     /** A decimal exponent of larger magnitude is out of range for any digits. */
     private static final int DECIMAL_EXPONENT_MAX = 20_000;
 
@@ -111,6 +111,13 @@ public final class LongDouble {
         }
         int common = Math.min(exponent, that.exponent);
         return mantissa.shiftLeft(exponent - common).compareTo(that.mantissa.shiftLeft(that.exponent - common)) > 0;
+    }
+
+    /** The exact value of a finite number. */
+    public BigDecimal exact() {
+        return exponent >= 0
+                ? new BigDecimal(mantissa.shiftLeft(exponent))
+                : new BigDecimal(mantissa.multiply(BigInteger.valueOf(5).pow(-exponent)), -exponent);
     }
 
     /** Formats a finite number with up to 17 decimals, without trailing zeros and never with an exponent. */

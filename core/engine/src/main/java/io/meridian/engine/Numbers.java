@@ -203,12 +203,13 @@ public final class Numbers {
 
     /** Formats with 17 significant digits, like C's {@code %.17g}: "0.10000000000000001". */
     public static String formatLong(double number) {
-        if (number == 0 || !Double.isFinite(number)) {
-            return format(number);
-        }
-        BigDecimal rounded = new BigDecimal(number)
-                .round(new MathContext(17, RoundingMode.HALF_EVEN))
-                .stripTrailingZeros();
+        return number == 0 || !Double.isFinite(number) ? format(number) : formatLong(new BigDecimal(number));
+    }
+
+    /** The same for an exact number. */
+    public static String formatLong(BigDecimal number) {
+        BigDecimal rounded =
+                number.round(new MathContext(17, RoundingMode.HALF_EVEN)).stripTrailingZeros();
         int exponent = rounded.precision() - rounded.scale() - 1;
         if (exponent >= -4 && exponent < 17) {
             return rounded.toPlainString();
@@ -216,6 +217,7 @@ public final class Numbers {
         String digits = rounded.unscaledValue().abs().toString();
         String fraction = digits.length() > 1 ? "." + digits.substring(1) : "";
         String shown = Math.abs(exponent) < 10 ? "0" + Math.abs(exponent) : Integer.toString(Math.abs(exponent));
-        return (number < 0 ? "-" : "") + digits.charAt(0) + fraction + "e" + (exponent < 0 ? "-" : "+") + shown;
+        return (number.signum() < 0 ? "-" : "") + digits.charAt(0) + fraction + "e" + (exponent < 0 ? "-" : "+")
+                + shown;
     }
 }

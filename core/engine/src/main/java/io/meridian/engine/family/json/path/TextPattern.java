@@ -146,17 +146,17 @@ public final class TextPattern {
         return new TextPattern(text, true);
     }
 
-    boolean isValid() {
+    public boolean isValid() {
         return isValid;
     }
 
     /** The compilation cost: the number of syntax nodes visited, counting each repetition. */
-    int partsAdded() {
+    public int partsAdded() {
         return partsAdded;
     }
 
     /** An approximate upper bound on the cost of {@link #matches}, in path evaluation steps. */
-    long steps(Bytes text) {
+    public long steps(Bytes text) {
         return isValid ? (text.length() + 1L) * (weight + 8) / 8 : 1;
     }
 
