@@ -115,7 +115,9 @@ final class NewerRedisImportIT {
                 XADD events IDMP p1 a * f v
                 XADD events IDMP p2 b * f v
                 XADD events IDMPAUTO p3 * f v
-                ARSET array 0 short 1 3.5 a-string-that-is-not-short
+                ARSET array 0 short 1 3.5 1.0 a-string-that-is-not-short
+                VADD vectors VALUES 2 3 4 a SETATTR attributes
+                VADD vectors VALUES 2 4 3 b
                 ARINSERT cursor x""");
             Path file = folder.resolve("piped.rdb");
             Process cli = new ProcessBuilder(CLI.toString(), "-p", Integer.toString(port), "--rdb", "-")
@@ -124,11 +126,14 @@ final class NewerRedisImportIT {
                     .start();
             assertThat(cli.waitFor()).isZero();
 
-            assertThat(importing(Existing.REFUSE, false).ofFile(file).message())
-                    .contains("2 keys cannot be imported", "nothing was imported");
-            assertDone(importing(Existing.REFUSE, true).ofFile(file));
+            assertDone(importing(Existing.REFUSE, false).ofFile(file));
 
-            redis.run("DEL array cursor");
+            assertSameReplies(redis, """
+                ARSCAN array 0 9
+                ARNEXT cursor
+                VSIM vectors ELE a WITHATTRIBS
+                VEMB vectors b RAW
+                DEL array cursor vectors""");
             assertThat(dataSet.of(meridian)).isEqualTo(dataSet.of(redis));
             for (String field : List.of(
                     "idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added", "iids-duplicates")) {

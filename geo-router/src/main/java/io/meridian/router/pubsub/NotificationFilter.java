@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Which keyspace notifications each database's clients receive on this node (CONFIG SET notify-keyspace-events). The
  * default is all of them. Safe for any thread.
  *
- * <p>The letters are those of Redis: K and E select the two channels, g$lshzxetd the event classes, A all of these
+ * <p>The letters are those of Redis: K and E select the two channels, g$lshzxetda the event classes, A all of these
  * classes, n new keys, and m key misses. The last two are off until a client sets them.
  */
 public final class NotificationFilter {

@@ -94,13 +94,13 @@ interface ValueSyntax {
     /** Accepts the letters of notify-keyspace-events; normalizes them to Redis' order, using A where possible. */
     static ValueSyntax events() {
         return (text, _) -> {
-            if (!text.chars().allMatch(letter -> "Ag$lshzxeKEtmdn".indexOf(letter) >= 0)) {
+            if (!text.chars().allMatch(letter -> "Ag$lshzxeKEtmdna".indexOf(letter) >= 0)) {
                 throw new IllegalArgumentException("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
             }
             String all = "g$lshzxetd";
             boolean isAll = text.contains("A") || all.chars().allMatch(letter -> text.indexOf(letter) >= 0);
             StringBuilder normalized = new StringBuilder(isAll ? "A" : "");
-            (isAll ? "KEmn" : all + "KEmn")
+            (isAll ? "KEmn" : all + "aKEmn")
                     .chars()
                     .filter(letter -> text.indexOf(letter) >= 0)
                     .forEach(letter -> normalized.append((char) letter));

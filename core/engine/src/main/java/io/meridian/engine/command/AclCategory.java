@@ -17,6 +17,7 @@ public enum AclCategory {
     LIST,
     HASH,
     STRING,
+    ARRAY,
     BITMAP,
     HYPERLOGLOG,
     GEO,

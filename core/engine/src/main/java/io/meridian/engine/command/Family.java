@@ -21,6 +21,9 @@ public enum Family {
     SET(AclCategory.SET),
     SORTED_SET(AclCategory.SORTEDSET),
     STREAM(AclCategory.STREAM),
+    ARRAY(AclCategory.ARRAY),
+    /** Vector sets, which Redis has in a module without a category, and Upstash's vector indexes. */
+    VECTOR(),
     /** Redis has these commands only with the RedisJSON module. */
     JSON(AclCategory.JSON),
     CONNECTION(AclCategory.CONNECTION),

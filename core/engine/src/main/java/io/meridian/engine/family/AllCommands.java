@@ -5,6 +5,9 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.family.acl.AclCommands;
 import io.meridian.engine.family.acl.SignatureCommands;
+import io.meridian.engine.family.array.ArrayReads;
+import io.meridian.engine.family.array.ArrayValue;
+import io.meridian.engine.family.array.ArrayWrites;
 import io.meridian.engine.family.bitmap.BitmapCommands;
 import io.meridian.engine.family.catalog.CatalogCommands;
 import io.meridian.engine.family.cluster.ClusterCommands;
@@ -56,6 +59,10 @@ import io.meridian.engine.family.stream.XinfoCommands;
 import io.meridian.engine.family.string.StringCommands;
 import io.meridian.engine.family.topic.TopicClientCommands;
 import io.meridian.engine.family.topic.TopicCommands;
+import io.meridian.engine.family.vector.VectorIndexCommands;
+import io.meridian.engine.family.vector.VectorIndexValue;
+import io.meridian.engine.family.vector.VectorSetCommands;
+import io.meridian.engine.family.vector.VectorSetValue;
 import io.meridian.engine.family.zset.BlockingSortedSetCommands;
 import io.meridian.engine.family.zset.SortedSetCommands;
 import io.meridian.engine.family.zset.SortedSetValue;
@@ -76,7 +83,10 @@ public final class AllCommands {
             SetValue.TYPE, //
             SortedSetValue.TYPE, //
             StreamValue.TYPE, //
-            JsonValue.TYPE));
+            JsonValue.TYPE, //
+            ArrayValue.TYPE, //
+            VectorSetValue.TYPE, //
+            VectorIndexValue.TYPE));
 
     /** The parts of a database besides {@link CoreParts}. Snapshots have this order, so add a new one at the end. */
     public static final List<DatabasePart.Factory> PARTS = List.of(
@@ -88,6 +98,8 @@ public final class AllCommands {
             Stream.of(
                             AclCommands.of(AllCommands::table, Unsupported::has), // one per line, as above
                             SignatureCommands.ALL, //
+                            ArrayReads.ALL, //
+                            ArrayWrites.ALL, //
                             BitmapCommands.ALL, //
                             CatalogCommands.ALL, //
                             ClusterCommands.ALL, //
@@ -135,6 +147,8 @@ public final class AllCommands {
                             StringCommands.ALL, //
                             BlockingListCommands.ALL, //
                             BlockingSortedSetCommands.ALL, //
+                            VectorIndexCommands.ALL, //
+                            VectorSetCommands.ALL, //
                             TransactionCommands.ALL)
                     .flatMap(List::stream)
                     .toList(),

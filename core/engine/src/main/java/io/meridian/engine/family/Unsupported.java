@@ -7,9 +7,6 @@ import java.util.List;
 public final class Unsupported {
     /** The missing Redis 8.0 commands, grouped by reason. */
     public static final List<Group> GROUPS = List.of(
-            later(
-                    "Vector sets are planned for a later version.",
-                    "VADD VCARD VDIM VEMB VGETATTR VINFO VISMEMBER VLINKS VRANDMEMBER VREM VSETATTR VSIM"),
             never("A script runs on every replica, and replicas cannot wait for a debugger.", "SCRIPT|DEBUG"),
             never("Meridian replicates with Raft.", "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC RESTORE-ASKING"),
             never(

@@ -82,6 +82,22 @@ public enum KeyEvent {
     XGROUP_DESTROY("xgroup-destroy", 't'),
     XGROUP_DELCONSUMER("xgroup-delconsumer", 't'),
 
+    ARSET('a'),
+    ARMSET('a'),
+    ARINSERT('a'),
+    ARRING('a'),
+    ARSEEK('a'),
+    ARDEL('a'),
+    ARDELRANGE('a'),
+
+    // Redis has no events for vectors. These belong to the module class, like those of JSON.
+    VADD('d'),
+    VREM('d'),
+    VSETATTR('d'),
+    VECTOR_CREATE("vector.create", 'd'),
+    VECTOR_ADD("vector.add", 'd'),
+    VECTOR_DEL("vector.del", 'd'),
+
     // In Redis the JSON events belong to the module class.
     JSON_SET("json.set", 'd'),
     JSON_MSET("json.mset", 'd'),

@@ -39,7 +39,9 @@ public enum RdbType {
     /** Redis 8.6: with the state of idempotent producers. */
     STREAM_4(26),
     /** Redis 8.8: also with the pending entries that XNACK has released. */
-    STREAM_5(27);
+    STREAM_5(27),
+    /** Redis 8.8. */
+    ARRAY(28);
 
     private static final List<RdbType> ALL = List.of(values());
 

@@ -4,6 +4,7 @@ package io.meridian.engine.apply;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.array.ArrayValue;
 import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.family.list.ListValue;
@@ -73,6 +74,8 @@ public final class MemoryShapes {
             new Shape("sorted sets of 10 members", 30_000, sortedSet(10)),
             new Shape("sorted sets of 20,000 members", 10, sortedSet(20_000)),
             new Shape("sorted sets of 30,000 members that were 100,000", 4, MemoryShapes::shrunk),
+            new Shape("arrays of 10 elements", 30_000, array(10)),
+            new Shape("arrays of 20,000 elements", 10, array(20_000)),
             new Shape("documents of 10 members", 30_000, json(10)),
             new Shape("documents of 20,000 members", 10, json(20_000)),
             new Shape("documents of 100,000 numbers", 10, MemoryShapes::numbers),
@@ -197,6 +200,16 @@ public final class MemoryShapes {
                 set.add(Bytes.of(prefix + (1_000 + member)));
             }
             keys.put(key, set, KeyspaceView.NEVER);
+        };
+    }
+
+    private static Filling array(int elements) {
+        return (keys, key, i) -> {
+            ArrayValue array = new ArrayValue();
+            for (int index = 0; index < elements; index++) {
+                array.set(index, text(20, i).bytes());
+            }
+            keys.put(key, array, KeyspaceView.NEVER);
         };
     }
 

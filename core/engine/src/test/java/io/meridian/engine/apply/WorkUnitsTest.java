@@ -53,6 +53,12 @@ final class WorkUnitsTest {
         run("GEOADD places " + each(" ", i -> i * 0.001 + " 0 m" + i));
         run("HSET ending stays v " + each(" ", i -> "f" + i + " v"));
         run("HPEXPIREAT ending 2000000 FIELDS " + ELEMENTS + each("", i -> " f" + i));
+        run("ARSET array 0 " + each(" ", i -> "" + i));
+        run("VECTOR.CREATE index DIM 1 METRIC COSINE");
+        for (int i = 0; i < ELEMENTS; i++) {
+            run("VADD vectors VALUES 1 1 e" + i);
+            run("VECTOR.ADD index e" + i + " VALUES 1 1");
+        }
         run("RPUSH one 1");
         run("RPUSH list " + each(" ", i -> "" + i));
         run("SADD few m");
@@ -141,6 +147,13 @@ final class WorkUnitsTest {
                 "XTRIM stream MAXLEN 0 ACKED",
                 "GEOSEARCH places FROMLONLAT 0.5 0.5 BYBOX 200 100 km COUNT 1",
                 "GEOSEARCH places FROMLONLAT 0.5 0.3 BYRADIUS 33 km",
+                "ARGREP array - + EXACT none",
+                "AROP array 0 9999 SUM",
+                "AROP array 0 9999 MATCH none",
+                "ARGETRANGE missing 0 999",
+                "VSIM vectors ELE e1 COUNT 1",
+                "VLINKS vectors e1",
+                "VECTOR.QUERY index TOPK 1 VALUES 1 1",
                 "HGETALL ending",
                 "HKEYS ending",
                 "HRANDFIELD ending",

@@ -17,7 +17,7 @@ final class CompatibilityPage {
     private static final String READING_GUIDE = """
 
         Not included: full-text search (`FT.*`), probabilistic types (`BF.*`, `CF.*`, `CMS.*`, `TOPK.*`, `TDIGEST.*`), time series
-        (`TS.*`), arrays (`AR*`), and the commands listed as [planned](#planned-commands) or [unsupported](#unsupported-commands).
+        (`TS.*`), and the commands listed as [planned](#planned-commands) or [unsupported](#unsupported-commands).
 
         In the tables, *Since* is the version that introduced a command, and *Kind* is where it runs:
 
@@ -87,7 +87,7 @@ final class CompatibilityPage {
         | Arity, flags, key specs and ACL categories | The metadata that redis-server 8.0.2 reports. |
         | Replies of reads and writes | redis-server 8.0.2, on random commands. |
         | Replies of local commands | redis-server 8.0.2, on a fixed list of commands. |
-        | Commands added after Redis 8.0 | redis-server 8.8.0 where it has them; otherwise the Redis reference pages. |
+        | Vector sets, and commands added after Redis 8.0 | redis-server 8.8.0 where it has them; otherwise the Redis reference pages. |
         | JSON | The RedisJSON reference pages. |
         """;
 
@@ -150,6 +150,8 @@ final class CompatibilityPage {
             case SET -> "Sets";
             case SORTED_SET -> "Sorted sets";
             case STREAM -> "Streams";
+            case ARRAY -> "Arrays";
+            case VECTOR -> "Vectors";
             case JSON -> "JSON";
             case CONNECTION -> "Connections";
             case SERVER -> "Server and ACL";

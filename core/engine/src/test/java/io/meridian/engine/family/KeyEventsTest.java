@@ -24,7 +24,7 @@ class KeyEventsTest {
 
     /** Writes that only delete keys or change their expiry; the keyspace emits those notifications itself. */
     private static final Set<String> EMITTED_BY_KEYSPACE =
-            Set.of("DELEX", "EXPIREAT", "GETDEL", "GETEX", "PEXPIRE", "PEXPIREAT", "UNLINK");
+            Set.of("DELEX", "EXPIREAT", "GETDEL", "GETEX", "PEXPIRE", "PEXPIREAT", "UNLINK", "VECTOR.DROP");
 
     /** Writes that choose the notification at run time, because it depends on their arguments or differs per key. */
     private static final Set<String> CHOSEN_AT_RUN_TIME = Set.of(

@@ -34,8 +34,8 @@ public final class RdbExport {
     /** The first RDB version with functions: Redis 7.0. */
     private static final int VERSION_WITH_LIBRARIES = 10;
 
-    /** The highest RDB version that any value needs: Redis 7.4. */
-    private static final int VERSION_MAX = 12;
+    /** The RDB version of a backup, which only Meridian reads, and does so regardless of the types in it. */
+    private static final int BACKUP_VERSION = 12;
 
     /**
      * The name of the auxiliary field that holds one hidden key, as {@code featureLevel:varint key:bytes value:bytes}.
@@ -87,13 +87,13 @@ public final class RdbExport {
     }
 
     /**
-     * Like {@link #write}, but as a complete file of its own, with the highest version and without a checksum. The main
+     * Like {@link #write}, but as a complete file of its own, with a fixed version and without a checksum. The main
      * group's file also has the hidden keys, except the secrets. Streams keep their idempotent producers.
      */
     public void writeFile(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
         sink = to;
         isBackup = true;
-        Bytes head = RdbFile.head(VERSION_MAX);
+        Bytes head = RdbFile.head(BACKUP_VERSION);
         out.raw(head.array(), head.offset(), head.length());
         writeKeys(group, cursor, advance, to, (key, value) -> {
             if (group.equals(layout.main()) && !key.equals(HiddenKeyspace.SECRETS)) {

@@ -7,8 +7,10 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.family.array.RdbArray;
 import io.meridian.engine.family.dump.CollectionSplitter.Encoding;
 import io.meridian.engine.family.json.document.RdbJson;
+import io.meridian.engine.family.vector.RdbVectors;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.rdb.Payload;
 import io.meridian.engine.rdb.RdbFile;
@@ -53,9 +55,6 @@ public final class RdbImport {
 
     /** An upper bound on an element's encoding beyond its strings: two lengths, and an expiry or a score. */
     private static final int ELEMENT_OVERHEAD_BYTES = 20;
-
-    /** The type code of the sparse arrays of Redis 8.8, which Meridian does not have. */
-    private static final int ARRAY = 28;
 
     /**
      * The EOF marker that a diskless sync sends after the file; {@code redis-cli --rdb -} cannot strip it from its
@@ -198,11 +197,7 @@ public final class RdbImport {
             case RdbFile.MODULE_AUX -> readModuleAux();
             case RdbFile.LIBRARY -> readLibrary();
             default -> {
-                if (opcode == ARRAY && !isValkey) {
-                    skipArray();
-                } else {
-                    readKey(typeOf(opcode));
-                }
+                readKey(typeOf(opcode));
                 expiryMillis = NO_EXPIRY;
                 isUnsplit = false;
             }
@@ -294,23 +289,6 @@ public final class RdbImport {
         }
     }
 
-    /** Skips a key encoded as {@code count hasCursor [cursor] (index tag value)*}; tags 1 and 2 mark 8-byte numbers. */
-    private void skipArray() throws IOException {
-        Bytes key = in.string().orElse(LONG_KEY);
-        long count = in.count();
-        in.skipNumbers(in.number() == 0 ? 0 : 1);
-        for (long left = count; left > 0; left--) {
-            in.skipNumbers(1);
-            long tag = in.number();
-            if (tag == 1 || tag == 2) {
-                in.skip(Long.BYTES);
-            } else {
-                in.skipString();
-            }
-        }
-        receiver.skipped(number, key, "it is an array, a type that Meridian does not support");
-    }
-
     private void readKey(RdbType type) throws IOException {
         Optional<Bytes> name = in.string();
         Bytes key = name.orElse(LONG_KEY);
@@ -372,6 +350,7 @@ public final class RdbImport {
                     in.skipString();
                 }
                 case MODULE -> readModule();
+                case ARRAY -> RdbArray.skip(in);
                 case STREAM_1, STREAM_2, STREAM_3, STREAM_4, STREAM_5 -> skipStream(type);
                 case LIST, SET, OLD_SORTED_SET, HASH, SORTED_SET, LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS ->
                     readElements(Encoding.of(type), 0);
@@ -388,7 +367,7 @@ public final class RdbImport {
 
         private void readModule() throws IOException {
             long module = in.number();
-            if (module != RdbJson.MODULE) {
+            if (module != RdbJson.MODULE && !RdbVectors.reads(module)) {
                 skip("it is a value of the module " + moduleName(module));
             }
             if (skipModuleData() > Integer.MAX_VALUE - LINE_BYTES) {

@@ -5,6 +5,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.family.array.ArrayValue;
+import io.meridian.engine.family.array.RdbArray;
 import io.meridian.engine.family.hash.Fields;
 import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.json.document.JsonValue;
@@ -13,6 +15,9 @@ import io.meridian.engine.family.list.ListValue;
 import io.meridian.engine.family.set.SetValue;
 import io.meridian.engine.family.stream.RdbStream;
 import io.meridian.engine.family.stream.StreamValue;
+import io.meridian.engine.family.vector.RdbVectors;
+import io.meridian.engine.family.vector.VectorIndexValue;
+import io.meridian.engine.family.vector.VectorSetValue;
 import io.meridian.engine.family.zset.SortedSetBuilder;
 import io.meridian.engine.family.zset.SortedSetValue;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -44,6 +49,9 @@ public final class RdbValues {
 
     /** The RDB version with hash field expiry: Redis 7.4. */
     private static final int VERSION_WITH_FIELD_EXPIRY = 12;
+
+    /** The RDB version with arrays: Redis 8.8. */
+    private static final int VERSION_WITH_ARRAYS = 14;
 
     private RdbValues() {}
 
@@ -109,6 +117,12 @@ public final class RdbValues {
                 return VERSION_WITH_STREAMS;
             }
             case JsonValue document -> RdbJson.write(out, document);
+            case ArrayValue array -> {
+                RdbArray.write(out, array);
+                return VERSION_WITH_ARRAYS;
+            }
+            case VectorSetValue set -> RdbVectors.write(out, set);
+            case VectorIndexValue index -> RdbVectors.write(out, index);
             default ->
                 throw new CommandException(
                         "ERR a value of type " + value.type().name() + " cannot be written as Redis has it");
@@ -144,7 +158,18 @@ public final class RdbValues {
             case HASH_ZIPMAP -> hash(in, new Zipmap(in.string()), seed);
             case HASH_ZIPLIST -> hash(in, new Ziplist(in.string()), seed);
             case HASH_LISTPACK -> hash(in, new Listpack(in.string()), seed);
-            case MODULE -> RdbJson.read(in, seed, keys.featureLevel() >= FeatureLevels.LEVEL_4);
+            case MODULE -> {
+                long module = in.number();
+                if (!RdbVectors.reads(module)) {
+                    yield RdbJson.read(in, module, seed, keys.featureLevel() >= FeatureLevels.LEVEL_4);
+                }
+                requireLevel4(keys, "a collection of vectors");
+                yield RdbVectors.read(in, module);
+            }
+            case ARRAY -> {
+                requireLevel4(keys, "an array");
+                yield RdbArray.read(in);
+            }
             case HASH_WITH_EXPIRIES,
                     OLD_HASH_WITH_EXPIRIES,
                     HASH_LISTPACK_WITH_EXPIRIES,
@@ -158,6 +183,12 @@ public final class RdbValues {
                 yield RdbStream.read(in, type, keys.aheadMillis());
             }
         };
+    }
+
+    private static void requireLevel4(KeyspaceView keys, String what) {
+        if (keys.featureLevel() < FeatureLevels.LEVEL_4) {
+            throw new CorruptBytesException(what + " needs feature level 4; upgrade all nodes first");
+        }
     }
 
     private static long earliestExpiry(Fields fields) {

@@ -36,8 +36,11 @@ class CommandSyntaxDifferentialTest {
     private static final Set<String> OTHER_TYPES =
             Set.of("set", "delex", "zincrby", "zinter", "zinterstore", "zunion", "zunionstore");
 
-    /** Redis documents TYPE and ID as independent options, but accepts only one of them. */
-    private static final String OTHER_STRUCTURE = "client|list";
+    /**
+     * For CLIENT LIST, Redis documents TYPE and ID as independent options, but accepts only one of them. For the others,
+     * it documents a token and its value as a block.
+     */
+    private static final Set<String> OTHER_STRUCTURE = Set.of("client|list", "argrep", "arop");
 
     private static final RespValue NONE = new RespValue.Items('*', List.of());
 
@@ -95,7 +98,7 @@ class CommandSyntaxDifferentialTest {
                     .filter(token -> !shared.contains(token))
                     .forEach(token -> unshared.add(name + " " + token));
             Shape shape = new Shape(shared, !OTHER_TYPES.contains(name));
-            if (!shape.of(our, false).equals(shape.of(their, false)) && !name.equals(OTHER_STRUCTURE)) {
+            if (!shape.of(our, false).equals(shape.of(their, false)) && !OTHER_STRUCTURE.contains(name)) {
                 wrong.add("\n" + name + "\n  ours  " + shape.of(our, false) + "\n  redis " + shape.of(their, false));
             }
         });

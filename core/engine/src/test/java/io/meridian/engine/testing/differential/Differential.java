@@ -207,6 +207,19 @@ public final class Differential {
                 compareKey(number, key, StreamLines.INFO, Bytes.of("XINFO"), Bytes.of("GROUPS"), key);
                 compareKey(number, key, StreamLines.INFO, Bytes.of("XINFO"), Bytes.of("STREAM"), key);
             }
+            case "array" -> {
+                compareKey(
+                        number,
+                        key,
+                        ReplyMatcher.EXACT,
+                        Bytes.of("ARSCAN"),
+                        key,
+                        Bytes.of("0"),
+                        Bytes.of("18446744073709551614"));
+                compareKey(number, key, ReplyMatcher.EXACT, Bytes.of("ARNEXT"), key);
+            }
+            case "vectorset" ->
+                compareKey(number, key, ReplyMatcher.EXACT, Bytes.of("VRANGE"), key, Bytes.of("-"), Bytes.of("+"));
             default -> throw new IllegalStateException("no comparison for values of type " + type);
         }
     }

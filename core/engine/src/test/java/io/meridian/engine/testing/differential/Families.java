@@ -24,8 +24,13 @@ public final class Families {
             new StringLines()));
 
     /** Commands and options that the reference Redis does not have yet. */
-    public static final List<CommandGenerator> NEWER =
-            List.of(new NewerLines(), new NewerStreamLines(), new NewestLines());
+    public static final List<CommandGenerator> NEWER = List.of(
+            new NewerLines(),
+            new NewerStreamLines(),
+            new NewestLines(),
+            new ArrayLines(true),
+            new VectorLines(),
+            new VectorIndexLines());
 
     private Families() {}
 
@@ -34,8 +39,12 @@ public final class Families {
                 .toList();
     }
 
-    /** Whether a plain redis-server has a family's commands. */
+    /** Whether the core of a redis-server has a family's commands. */
     public static boolean isInRedis(Family family) {
-        return family != Family.JSON && family != Family.MERIDIAN && family != Family.QUEUE && family != Family.TOPIC;
+        return family != Family.JSON
+                && family != Family.VECTOR
+                && family != Family.MERIDIAN
+                && family != Family.QUEUE
+                && family != Family.TOPIC;
     }
 }

@@ -101,13 +101,13 @@ public final class RdbJson {
     }
 
     /**
-     * Reads a document that follows its type. Throws CorruptBytesException for another module's value, and for text
+     * Reads a document that follows its module's id. Throws CorruptBytesException for another module's value, and for text
      * that JSON.SET would reject.
      *
      * @param seed see {@link JsonValue#JsonValue}
      */
-    public static JsonValue read(RdbReader in, long seed, boolean allowsTree) {
-        check(in.number() == MODULE);
+    public static JsonValue read(RdbReader in, long module, long seed, boolean allowsTree) {
+        check(module == MODULE);
         long form = in.number();
         SipHash hash = SipHash.seeded(seed);
         if (form == NUMBER && allowsTree) {
