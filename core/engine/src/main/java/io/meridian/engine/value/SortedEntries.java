@@ -270,6 +270,14 @@ public final class SortedEntries {
             grow(first, start - end);
             return;
         }
+        if (last == first + 1 && start > 0 && end < lengths[last]) {
+            // No chunk becomes empty, so their list need not be rebuilt.
+            removeRange(first, start, lengths[first]);
+            grow(first, start - lengths[first]);
+            removeRange(last, 0, end);
+            grow(last, -end);
+            return;
+        }
         if (first != last) {
             removeRange(first, start, lengths[first]);
             lengths[first] = start;
