@@ -25,6 +25,8 @@ public final class LongDouble {
     public static final int TEXT_END = 5 * 1024;
     /** A decimal exponent of larger magnitude is out of range for any digits. */
     private static final int DECIMAL_EXPONENT_MAX = 20_000;
+    /** Numbers range from about 1e-4951 to 1e4932. */
+    private static final int MAGNITUDE_MAX = 4_960;
 
     private static final int DECIMALS = 17;
     private static final BigInteger DECIMALS_FACTOR = BigInteger.TEN.pow(DECIMALS);
@@ -189,10 +191,10 @@ public final class LongDouble {
     private static LongDouble ofDecimal(BigInteger unscaled, long power) {
         // The number of digits before the point, accurate to within one.
         long magnitude = power + (long) (unscaled.bitLength() * 0.30103);
-        if (magnitude > DECIMAL_EXPONENT_MAX) {
+        if (magnitude > MAGNITUDE_MAX) {
             return INFINITE;
         }
-        if (magnitude < -DECIMAL_EXPONENT_MAX) {
+        if (magnitude < -MAGNITUDE_MAX) {
             return ZERO;
         }
         if (power >= 0) {

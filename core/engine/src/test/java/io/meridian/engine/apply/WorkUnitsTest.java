@@ -206,10 +206,12 @@ final class WorkUnitsTest {
                 "INCRBYFLOAT tiny 1e-4900",
                 "HINCRBYFLOAT numbers huge 1",
                 "HINCRBYFLOAT numbers made 1e-4900",
-                "INCREX huge BYFLOAT 1"
+                "INCREX huge BYFLOAT 1",
+                "AROP beyond 0 0 SUM"
             })
     void parsingOrFormattingManyDigitsIsCharged(String line) {
         run("SET huge 1e4900");
+        run("ARSET beyond 0 1e4950");
         run("HSET numbers huge 1e4900");
 
         assertThat(workUnitsOf(0, line)).isGreaterThan(5_000);

@@ -20,11 +20,15 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
+import java.util.regex.Pattern;
 
 /** AROP: reduces the elements of a range to one value. Arithmetic skips elements that are not numbers. */
 record Aggregation(KeyspaceView keys, ArrayValue array, IndexRange range) {
     /** Parsing and adding a long double takes about a microsecond. */
     private static final int NUMBER_WORK_UNITS = 16;
+
+    /** A number with such an exponent is computed in full before it turns out to be out of range. */
+    private static final Pattern NEAR_THE_LIMITS = Pattern.compile("[eE][+-]?0*+[3-9][0-9]{3}$");
 
     private static final BigDecimal LONG_MIN = BigDecimal.valueOf(Long.MIN_VALUE);
     private static final BigDecimal LONG_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
@@ -73,13 +77,20 @@ record Aggregation(KeyspaceView keys, ArrayValue array, IndexRange range) {
         boolean[] hasAny = {false};
         array.visit(range, (_, element) -> {
             Optional<LongDouble> number = LongDouble.parse(element);
-            keys.chargeWork(number.map(LongDouble::workUnits)
-                    .orElse(LongDouble.workUnits(Math.min(element.length(), LongDouble.TEXT_END))));
+            keys.chargeWork(number.map(LongDouble::workUnits).orElseGet(() -> workToRefuse(element)));
             number.ifPresent(visitor);
             hasAny[0] |= number.isPresent();
             return true;
         });
         return hasAny[0];
+    }
+
+    private static long workToRefuse(Bytes text) {
+        if (text.length() >= LongDouble.TEXT_END) {
+            return 0;
+        }
+        return LongDouble.workUnits(
+                NEAR_THE_LIMITS.matcher(text.toString()).find() ? LongDouble.TEXT_END : text.length());
     }
 
     private Reply sum() {
