@@ -2,18 +2,14 @@
 package io.meridian.engine.family.vector;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.CommandException;
 import io.meridian.engine.Numbers;
-import io.meridian.engine.SipHash;
 import io.meridian.engine.collection.Substring;
 import io.meridian.engine.family.json.document.Json;
-import io.meridian.engine.family.json.document.JsonParser;
-import io.meridian.engine.family.json.document.PackedJson;
-import io.meridian.engine.family.json.document.Utf8;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -21,9 +17,6 @@ import java.util.function.LongConsumer;
  * expression names a field that is missing or holds an object.
  */
 record AttributeFilter(List<Step> steps) {
-    /** Only objects of many members hash their names, and a filter reads each once. */
-    private static final SipHash HASH = SipHash.seeded(0);
-
     /** Parsing JSON takes about 20 ns for this many bytes. */
     private static final int PARSED_BYTES_PER_WORK_UNIT = 4;
 
@@ -73,19 +66,18 @@ record AttributeFilter(List<Step> steps) {
         if (attributes.isEmpty()) {
             return false;
         }
-        work.accept(steps.size() + attributes.length() / PARSED_BYTES_PER_WORK_UNIT);
-        Json document = parse(attributes);
+        work.accept(steps.size());
         Deque<Operand> stack = new ArrayDeque<>();
         for (Step step : steps) {
             switch (step) {
                 case Operand constant -> stack.push(constant);
                 case Field(Bytes name) -> {
-                    work.accept(attributes.length() / (4 * PARSED_BYTES_PER_WORK_UNIT));
-                    Json.Member member = document.member(name);
-                    if (member == null || member.value().kind() == Json.Kind.OBJECT) {
+                    work.accept(attributes.length() / PARSED_BYTES_PER_WORK_UNIT);
+                    Optional<Json> value = Attributes.field(attributes, name);
+                    if (value.isEmpty() || value.get().kind() == Json.Kind.OBJECT) {
                         return false;
                     }
-                    stack.push(operandOf(member.value()));
+                    stack.push(operandOf(value.get()));
                 }
                 case Operator operator -> {
                     Operand right = stack.pop();
@@ -95,15 +87,6 @@ record AttributeFilter(List<Step> steps) {
             }
         }
         return isTrue(stack.pop());
-    }
-
-    /** Attributes need not be JSON; then they have no fields. */
-    private static Json parse(Bytes attributes) {
-        try {
-            return Utf8.isValid(attributes) ? JsonParser.parse(attributes, HASH).value() : PackedJson.NULL;
-        } catch (CommandException _) {
-            return PackedJson.NULL;
-        }
     }
 
     private static Operand operandOf(Json value) {

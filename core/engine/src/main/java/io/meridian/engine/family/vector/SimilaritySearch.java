@@ -97,7 +97,7 @@ final class SimilaritySearch {
         for (VectorCollection.Hit hit : hits) {
             List<Reply> parts = new ArrayList<>(List.of(new Reply.Bulk(hit.id())));
             if (withScores) {
-                parts.add(new Reply.Real(hit.score()));
+                parts.add(hit.scoreReply());
             }
             if (withAttributes) {
                 parts.add(VectorSetCommands.attributesReply(hit.attributes()));

@@ -31,7 +31,12 @@ abstract sealed class VectorCollection implements Value permits VectorSetValue, 
     private int attributeCount;
 
     /** @param score from 0 to 1, which is the nearest */
-    record Hit(Bytes id, double score, Bytes attributes) {}
+    record Hit(Bytes id, double score, Bytes attributes) {
+        /** Rounded only here, so that close vectors keep their order, and a vector scores exactly 1 against itself. */
+        Reply scoreReply() {
+            return new Reply.Real((float) score);
+        }
+    }
 
     VectorCollection() {
         this.records = new SortedTable();

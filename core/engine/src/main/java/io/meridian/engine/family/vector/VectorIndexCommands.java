@@ -193,7 +193,7 @@ public final class VectorIndexCommands {
         return keys -> {
             VectorIndexValue index = required(keys.find(key, VectorIndexValue.class), key);
             return new Reply.Array(index.nearest(keys, encoded(index, vector), count, _ -> true).stream()
-                    .<Reply>map(hit -> new Reply.Array(List.of(new Reply.Bulk(hit.id()), new Reply.Real(hit.score()))))
+                    .<Reply>map(hit -> new Reply.Array(List.of(new Reply.Bulk(hit.id()), hit.scoreReply())))
                     .toList());
         };
     }

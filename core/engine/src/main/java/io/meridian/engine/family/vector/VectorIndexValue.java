@@ -50,7 +50,6 @@ public final class VectorIndexValue extends VectorCollection {
         return dimension * Float.BYTES;
     }
 
-    /** Rounds only once, so that a vector scores exactly 1 against itself. */
     @Override
     double score(Bytes one, Bytes other) {
         double product = 0;
@@ -71,7 +70,7 @@ public final class VectorIndexValue extends VectorCollection {
                     case DOT -> (1 + product) / 2;
                     case EUCLIDEAN -> 1 / (1 + distance);
                 };
-        return (float) Math.clamp(score, 0, 1);
+        return Math.clamp(score, 0, 1);
     }
 
     @Override

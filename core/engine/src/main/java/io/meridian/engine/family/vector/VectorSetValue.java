@@ -80,7 +80,7 @@ public final class VectorSetValue extends VectorCollection {
 
     @Override
     double score(Bytes one, Bytes other) {
-        return (float) Math.clamp((1 + quantization.cosine(one, other, dimension)) / 2, 0, 1);
+        return Math.clamp((1 + quantization.cosine(one, other, dimension)) / 2, 0, 1);
     }
 
     @Override

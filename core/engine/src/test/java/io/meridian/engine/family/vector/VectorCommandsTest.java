@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the comparison with Redis does not cover. */
 final class VectorCommandsTest {
@@ -73,6 +75,30 @@ final class VectorCommandsTest {
     }
 
     @Test
+    void closeVectorsKeepTheirOrderAlthoughTheirScoresAreEqual() {
+        redis.run("VECTOR.CREATE i DIM 1 METRIC EUCLIDEAN");
+        redis.run("VECTOR.ADD i a VALUES 1 0.0001");
+        redis.run("VECTOR.ADD i b VALUES 1 0");
+
+        assertThat(redis.run("VECTOR.QUERY i TOPK 2 VALUES 1 0").items()).containsExactly(hit("b", 1), hit("a", 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"y\":NaN,\"x\":1}",
+                " { \"xx\":2, \"o\":{\"x\":[\"\\\"}\"]}, \"x\" : 1 , \"x\":2",
+                "{\"x\":1} more"
+            })
+    void aFilterReadsOnlyTheFieldsThatItNames(String attributes) {
+        redis.run("VADD v VALUES 1 1 e");
+        redis.runArgs(Stream.of("VSETATTR", "v", "e", attributes).map(Bytes::of).toList());
+
+        redis.run("VSIM v ELE e FILTER '.x == 1'").isArray("e");
+        redis.run("VSIM v ELE e FILTER '.y or 1'").isArray();
+    }
+
+    @Test
     void randomFiltersAndPatternsCauseNoInternalError() {
         long seed = Long.getLong("seed", 1);
         System.out.println("seed " + seed);
@@ -87,6 +113,9 @@ final class VectorCommandsTest {
             List<Bytes> line =
                     new ArrayList<>(CommandLine.split(i % 2 == 0 ? "VSIM v ELE e FILTER" : "ARGREP a - + RE"));
             line.add(Bytes.of(text));
+            redis.runArgs(Stream.of("VSETATTR", "v", "e", "{\"a\":" + text)
+                    .map(Bytes::of)
+                    .toList());
 
             assertThat(redis.reply(line).toString()).as(text).doesNotContain("internal error", "too complex");
         }
