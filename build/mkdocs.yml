@@ -48,6 +48,7 @@ nav:
       - docs/guides/console.md
       - docs/guides/databases.md
       - docs/guides/survival.md
+      - docs/guides/vectors.md
       - docs/guides/cold-values.md
       - docs/guides/usage.md
       - docs/guides/import.md
