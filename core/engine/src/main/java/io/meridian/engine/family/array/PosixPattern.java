@@ -158,7 +158,9 @@ final class PosixPattern {
         return switch (symbol) {
             case 'd', 'D', 's', 'S', 'w', 'W', 'b', 'B', 't', 'n', 'r', 'f', 'a' -> "\\" + symbol;
             case 'e' -> literal(0x1B);
-            case 'x' -> literal(Integer.parseInt("0" + take(HEXADECIMAL).replaceAll("[{}]", ""), 16));
+            case 'x' ->
+                literal(Integer.parseInt(
+                        "0" + take(HEXADECIMAL).replace("{", "").replace("}", ""), 16));
             case '<', '>', 'Q' -> throw invalid("\\" + symbol + " is not supported");
             default -> literal(symbol);
         };

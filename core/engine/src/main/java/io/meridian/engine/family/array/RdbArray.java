@@ -64,7 +64,7 @@ public final class RdbArray {
         if (tag == DOUBLE) {
             // Redis stores a text as a double only if this restores it.
             String text = Numbers.format(in.score());
-            return Bytes.of(text.matches("-?[0-9]+") ? text + ".0" : text);
+            return Bytes.of(text.chars().allMatch(c -> c == '-' || Character.isDigit(c)) ? text + ".0" : text);
         }
         check(tag == STRING || tag == SHORT_STRING);
         return in.string();
