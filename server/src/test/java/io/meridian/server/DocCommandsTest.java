@@ -28,8 +28,9 @@ final class DocCommandsTest {
         CommandLine parser = Meridian.commandLine();
         int lines = 0;
         for (Path page : pages()) {
-            for (MatchResult line :
-                    LINE.matcher(Files.readString(page)).results().toList()) {
+            for (MatchResult line : LINE.matcher(Files.readString(page).replace("\\\n", ""))
+                    .results()
+                    .toList()) {
                 try {
                     var _ = parser.parseArgs(args(line).toArray(String[]::new));
                 } catch (CommandLine.MissingParameterException _) {
