@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Compiles an {@link AttributeFilter} with Dijkstra's shunting-yard algorithm, so that nesting needs no stack depth. */
+/** Compiles an {@link AttributeFilter} with Dijkstra's shunting-yard algorithm, which needs no recursion. */
 final class FilterParser {
     /** Limit (commands): {@code FILTER} expression of {@code VSIM} | {BYTES_MAX} | The command is refused */
     static final int BYTES_MAX = 64 << 10;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Redis' vector sets and Upstash's vector indexes. Both are searched exactly, with a fixed order of additions, so that all replicas agree. Start with {@code VectorCollection}. */
+/**
+ * Redis' vector sets and Upstash's vector indexes. Both are searched exactly, with a fixed order of additions, so that
+ * all replicas agree. Start with {@code VectorCollection}.
+ */
 @NullMarked
 package io.meridian.engine.family.vector;
 

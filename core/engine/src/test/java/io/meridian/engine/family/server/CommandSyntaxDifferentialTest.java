@@ -37,8 +37,8 @@ class CommandSyntaxDifferentialTest {
             Set.of("set", "delex", "zincrby", "zinter", "zinterstore", "zunion", "zunionstore");
 
     /**
-     * For CLIENT LIST, Redis documents TYPE and ID as independent options, but accepts only one of them. For the others,
-     * it documents a token and its value as a block.
+     * For CLIENT LIST, Redis documents TYPE and ID as independent options, but accepts only one of them. For the
+     * others, it documents a token and its value as a block.
      */
     private static final Set<String> OTHER_STRUCTURE = Set.of("client|list", "argrep", "arop");
 

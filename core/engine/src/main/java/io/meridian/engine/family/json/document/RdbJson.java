@@ -101,8 +101,8 @@ public final class RdbJson {
     }
 
     /**
-     * Reads a document that follows its module's id. Throws CorruptBytesException for another module's value, and for text
-     * that JSON.SET would reject.
+     * Reads a document that follows its module's id. Throws CorruptBytesException for another module's value, and for
+     * text that JSON.SET would reject.
      *
      * @param seed see {@link JsonValue#JsonValue}
      */
