@@ -4,7 +4,7 @@
 
   <groupId>io.meridian</groupId>
   <artifactId>meridian</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Meridian</name>
   <description>A Redis-compatible, strongly consistent, geo-distributed datastore</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.meridian</groupId>
     <artifactId>meridian</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>meridian-server</artifactId>
   <name>Meridian server</name>

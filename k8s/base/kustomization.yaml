@@ -22,4 +22,4 @@ labels:
     includeTemplates: true
 images:
   - name: meridian
-    newTag: 0.4.0
+    newTag: 0.5.0

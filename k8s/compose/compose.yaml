@@ -5,7 +5,7 @@
 name: meridian
 
 x-node: &node
-  image: ${MERIDIAN_IMAGE:-meridian:0.4.0}
+  image: ${MERIDIAN_IMAGE:-meridian:0.5.0}
   restart: unless-stopped
   # The heap takes half of this.
   mem_limit: 1g

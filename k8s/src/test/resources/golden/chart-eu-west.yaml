@@ -9,8 +9,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 spec:
@@ -62,8 +62,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 spec:
@@ -85,8 +85,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 automountServiceAccountToken: false
@@ -102,8 +102,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 data:
@@ -156,8 +156,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 spec:
@@ -180,8 +180,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 spec:
@@ -202,8 +202,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 spec:
@@ -225,8 +225,8 @@ metadata:
     app.kubernetes.io/instance: meridian-eu-west
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: eu-west
 spec:
@@ -272,7 +272,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "meridian:0.4.0"
+          image: "meridian:0.5.0"
           imagePullPolicy: IfNotPresent
           args: [server, --config, /etc/meridian/node.yaml]
           env:

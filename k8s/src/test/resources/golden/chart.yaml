@@ -9,8 +9,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 spec:
@@ -62,8 +62,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 spec:
@@ -85,8 +85,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 automountServiceAccountToken: false
@@ -102,8 +102,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 data:
@@ -146,8 +146,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 spec:
@@ -170,8 +170,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 spec:
@@ -192,8 +192,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 spec:
@@ -215,8 +215,8 @@ metadata:
     app.kubernetes.io/instance: meridian
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: meridian-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: meridian-0.5.0
     meridian.io/cluster: meridian
     meridian.io/region: local
 spec:
@@ -269,7 +269,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "meridian:0.4.0"
+          image: "meridian:0.5.0"
           imagePullPolicy: IfNotPresent
           args: [server, --config, /etc/meridian/node.yaml]
           env:

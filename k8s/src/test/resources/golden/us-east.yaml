@@ -188,7 +188,7 @@ spec:
             secretKeyRef:
               key: secret
               name: meridian-peers
-        image: meridian:0.4.0
+        image: meridian:0.5.0
         lifecycle:
           preStop:
             exec:

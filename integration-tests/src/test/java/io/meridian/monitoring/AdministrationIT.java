@@ -142,8 +142,8 @@ final class AdministrationIT {
         Await.until(
                 "us-2 may be restarted",
                 () -> admin("monitor", "upgrade", "--may-restart", "us-2").status() == 0);
-        assertThat(admin("monitor", "upgrade").text()).contains("us-3  " + Version.text(), "at feature level 4: us/0");
-        assertThat(admin("monitor", "upgrade", "--groups").text()).containsPattern("us/0 +4 +0.4.0");
+        assertThat(admin("monitor", "upgrade").text()).contains("us-3  " + Version.text(), "at feature level 5: us/0");
+        assertThat(admin("monitor", "upgrade", "--groups").text()).containsPattern("us/0 +5 +0.5.0");
     }
 
     @Test

@@ -25,12 +25,16 @@ public record FeatureLevels(List<String> versions) {
     /** The level of version 0.4.0. */
     public static final int LEVEL_4 = 4;
 
+    /** The level of version 0.5.0. */
+    public static final int LEVEL_5 = 5;
+
     /** One line per level; a line never changes after its release. */
     public static final FeatureLevels KNOWN = new FeatureLevels(List.of( //
             "0.1.0", //
             "0.2.0", //
             "0.3.0", //
-            "0.4.0"));
+            "0.4.0", //
+            "0.5.0"));
 
     public FeatureLevels {
         versions = List.copyOf(versions);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node that supports more than its group's feature level rejects the newer commands before they leave the node. */
 class FeatureLevelTest {
     private static final Reply.Failure BELOW =
-            new Reply.Failure("ERR this needs feature level 5 of group us/0, which is at level 4 until these nodes "
+            new Reply.Failure("ERR this needs feature level 6 of group us/0, which is at level 5 until these nodes "
                     + "support it: us-2 (not connected), us-3 (not connected)");
 
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();

@@ -153,7 +153,7 @@ final class GroupFeatureLevelTest {
 
             assertThatThrownBy(() -> cluster.start("c"))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageEndingWith("has groups at level 5, and this version of Meridian knows level 4:"
+                    .hasMessageEndingWith("has groups at level 6, and this version of Meridian knows level 5:"
                             + " start 99.1.0 or newer");
 
             upgradeStopped(cluster, "c");
@@ -213,7 +213,7 @@ final class GroupFeatureLevelTest {
                     () -> cluster.replica("c").status().problem().isPresent());
             assertThat(cluster.replica("c").status().problem().orElseThrow())
                     .endsWith(
-                            "could not be applied: the group is at level 5, and this version of Meridian knows level 4:"
+                            "could not be applied: the group is at level 6, and this version of Meridian knows level 5:"
                                     + " start 99.1.0 or newer");
             TestClient client = new TestClient(NextVersion.TABLE);
             assertThat(client.run(cluster, "PUT k v").replies()).containsExactly(Reply.OK);
