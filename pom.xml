@@ -55,7 +55,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <palantir.version>2.89.0</palantir.version>
     <spotless.check.skip>false</spotless.check.skip>
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.plugin.version>1.83.0</grpc.plugin.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -71,7 +71,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- One Netty version for RESP, HTTP and gRPC: the one that grpc-netty is built with. -->
+      <!-- One Netty version for RESP, HTTP and gRPC, in the series that grpc-netty is built with. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -225,6 +225,17 @@
         <artifactId>kafka-server-common</artifactId>
         <version>${kafka.version}</version>
       </dependency>
+      <!-- Kafka's codecs decompress what clients send, so they are kept newer than Kafka requires. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>1.14.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>1.1.10.12</version>
+      </dependency>
       <!-- Kafka's group coordinator needs a registry of this library, in the version that Kafka uses. -->
       <dependency>
         <groupId>com.yammer.metrics</groupId>
@@ -253,7 +264,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.6.6</version>
+        <version>1.6.8</version>
       </dependency>
       <!-- SnakeYAML: parses the configuration into a node tree, so that errors can name their line. -->
       <dependency>
@@ -271,7 +282,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>1.17.2</version>
+        <version>1.17.3</version>
       </dependency>
       <!-- Prometheus' text format, for one database's metrics. Keep it at the version that Micrometer uses. -->
       <dependency>
@@ -289,7 +300,7 @@
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
-        <version>3.2.2</version>
+        <version>3.2.4</version>
       </dependency>
       <!-- graphql-java asks for an older version than the S3 client. -->
       <dependency>
@@ -388,7 +399,7 @@
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-17</version>
+        <version>1.5.7-28</version>
       </dependency>
       <dependency>
         <groupId>com.google.crypto.tink</groupId>
