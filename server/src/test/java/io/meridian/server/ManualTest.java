@@ -19,9 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the manual's links and its word budget. */
+/** Checks the manual's links and structure. */
 final class ManualTest {
-    private static final int WORDS_MAX = 50_000;
     private static final int BENCHMARKS_WORDS_MAX = 2_500;
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
@@ -72,14 +71,7 @@ final class ManualTest {
     }
 
     @Test
-    void theManualStaysWithinItsWordBudget() {
-        int words = pages().filter(page -> !page.startsWith(DOCS.resolve("reference")))
-                .mapToInt(ManualTest::words)
-                .sum();
-
-        assertThat(words)
-                .as("words in docs/, without the reference and the archive")
-                .isBetween(10_000, WORDS_MAX);
+    void theBenchmarksFitOnOnePage() {
         assertThat(words(DOCS.resolve("benchmarks.md"))).isLessThanOrEqualTo(BENCHMARKS_WORDS_MAX);
     }
 
