@@ -126,6 +126,8 @@ test("a wrong token, issuer, state or person gets no session @long", async ({ pa
     provider.faults.claims = claims;
     await refused("ada", reason).finally(() => delete provider.faults.claims);
   }
+  provider.faults.claims = { hd: "elsewhere.org" };
+  await refused("twin", "an account that your organization manages").finally(() => delete provider.faults.claims);
   provider.faults.key = newKey();
   await refused("ada", "signature").finally(() => delete provider.faults.key);
 

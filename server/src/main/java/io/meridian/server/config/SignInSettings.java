@@ -71,7 +71,7 @@ public final class SignInSettings {
     private static final Setting<List<String>> DOMAINS = TABLE.optional(
             SECTION + ".domains",
             DOMAIN_LIST,
-            "Admits everyone with a verified e-mail address in exactly these domains.");
+            "Admits everyone with a verified e-mail address in exactly these domains. With Google, the account's hosted domain (`hd`) must be one of them too.");
     private static final Setting<String> GROUPS_CLAIM = TABLE.withDefault(
             SECTION + ".groups-claim", SettingType.WORD, "groups", "The claim that lists a person's groups.");
     private static final Setting<String> GROUP = TABLE.optional(

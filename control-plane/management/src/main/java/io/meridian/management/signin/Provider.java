@@ -219,8 +219,12 @@ final class Provider {
                 throw new ParseException("its user info is not plain JSON about the same subject");
             }
         }
+        String email = verifiedEmailIn(hasEmail ? id : more);
         return new Identity(
-                issuer.getValue(), subject, verifiedEmailIn(hasEmail ? id : more), groupsIn(hasGroups ? id : more));
+                issuer.getValue(),
+                subject,
+                config.trustsAddress(email, Optional.ofNullable(id.getStringClaim("hd"))) ? email : "",
+                groupsIn(hasGroups ? id : more));
     }
 
     private static String verifiedEmailIn(ClaimsSet claims) {

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -32,6 +33,9 @@ public record SignInConfig(
         List<Group> groups,
         boolean teamInvitationsAdmit,
         Duration sessionLifetime) {
+    private static final String GOOGLE = "accounts.google.com";
+    private static final List<String> GMAIL = List.of("gmail.com", "googlemail.com");
+
     /** What the members of one of the provider's groups get, besides admission. */
     public record Group(String value, Optional<String> team, TeamRole role, Optional<OperatorRole> operatorRole) {}
 
@@ -47,6 +51,23 @@ public record SignInConfig(
         return "https".equals(url.getScheme())
                 ? !host.isEmpty()
                 : "http".equals(url.getScheme()) && host.matches("localhost|\\[::1]|127(\\.[0-9]+){3}");
+    }
+
+    /**
+     * Whether a verified address may stand for its person.
+     *
+     * <p>Google also verifies the company address of a private account, and that account outlives the employment. Only
+     * the claim {@code hd} shows that the company manages the account, so an address in one of the domains needs it.
+     *
+     * @param email in lower case
+     * @param hostedDomain the ID token's claim {@code hd}
+     */
+    boolean trustsAddress(String email, Optional<String> hostedDomain) {
+        String domain = email.substring(email.lastIndexOf('@') + 1);
+        return !domains.contains(domain)
+                || hostedDomain
+                        .map(hosted -> domains.contains(hosted.toLowerCase(Locale.ROOT)))
+                        .orElse(!GOOGLE.equalsIgnoreCase(issuer.getHost()) || GMAIL.contains(domain));
     }
 
     /** Equal for configurations that admit the same people with the same rights. It reveals no secret. */

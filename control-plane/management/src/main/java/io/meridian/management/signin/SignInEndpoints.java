@@ -174,7 +174,7 @@ public final class SignInEndpoints {
     private static HttpException notAdmitted(Identity person) {
         return ApiErrors.forbidden(
                 person.email().isEmpty()
-                        ? "you are in no admitted group, and the provider has given no verified e-mail address: ask an operator"
+                        ? "you are in no admitted group, and the provider has given no verified e-mail address: sign in with an account that your organization manages, or ask an operator"
                         : "the address " + person.email()
                                 + " may not use this cluster: ask an operator for an invitation");
     }
