@@ -38,6 +38,7 @@ final class SignInConfigTest {
                 false,
                 Duration.ofHours(1));
 
-        assertThat(config.trustsAddress(email, Optional.ofNullable(hostedDomain))).isEqualTo(isTrusted);
+        assertThat(config.trustsAddress(email, Optional.ofNullable(hostedDomain)))
+                .isEqualTo(isTrusted);
     }
 }

@@ -186,6 +186,18 @@ public final class Permissions {
         return new Permissions(ceiling.user, limited, false);
     }
 
+    /** These permissions without the selectors that do not allow a command, and so grant it no key. */
+    public Permissions forCommand(Spec spec, Args args) {
+        return allowsEverything
+                ? this
+                : new Permissions(
+                        user,
+                        selectors.stream()
+                                .filter(selector -> selector.allowsCommand(spec, args))
+                                .toList(),
+                        false);
+    }
+
     /** Whether a rule names the command, its container or one of its categories. */
     private static boolean matches(String name, Spec spec) {
         if (name.startsWith("@")) {

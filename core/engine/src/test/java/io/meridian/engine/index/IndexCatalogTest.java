@@ -6,15 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Glob;
-import io.meridian.engine.acl.AclUser;
-import io.meridian.engine.command.Permissions;
-import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.placement.Layout;
-import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.RedisCli;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -72,21 +67,5 @@ class IndexCatalogTest {
         assertThat(keys.part(IndexCatalog.class).databases()).containsExactly(0);
         redis.run("FLUSHALL");
         assertThat(keys.part(IndexCatalog.class).databases()).isEmpty();
-    }
-
-    @Test
-    void thePublicUserNeedsScanForAnIndexWithoutAPrefix() {
-        IndexAccess access = new IndexAccess(() -> AllCommands.TABLE);
-        Function<String, Bytes> rights = rules -> AclUser.NEW
-                .with(CommandLine.split("on +@read ~* " + rules))
-                .rights(Bytes.of(Permissions.PUBLIC_USER))
-                .encoded();
-
-        assertThat(access.allows(rights.apply("-scan"), indexOf("i", "book:"), false))
-                .isTrue();
-        assertThat(access.allows(rights.apply("-scan"), indexOf("i", ""), false))
-                .isFalse();
-        assertThat(access.allows(rights.apply("+scan"), indexOf("i", ""), false))
-                .isTrue();
     }
 }

@@ -99,7 +99,11 @@ public final class RedisCli {
 
     /** The same, but returns the raw reply. */
     public Reply reply(List<Bytes> words) {
-        Args args = Args.of(words);
+        return reply(Args.of(words));
+    }
+
+    /** The same for a command with an attachment. */
+    public Reply reply(Args args) {
         if (state.memoryBytes() < COLD_BYTES_MAX) {
             HeapStorage.force(state, () -> true);
         }

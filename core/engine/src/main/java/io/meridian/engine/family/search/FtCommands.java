@@ -51,14 +51,14 @@ public final class FtCommands {
     /** Decoding a definition takes about as long as visiting one element for this many bytes. */
     private static final int BYTES_PER_WORK_UNIT = 16;
 
-    private final IndexAccess access;
+    private final Supplier<CommandTable> table;
 
-    private FtCommands(IndexAccess access) {
-        this.access = access;
+    private FtCommands(Supplier<CommandTable> table) {
+        this.table = table;
     }
 
     public static List<Command> commands(Supplier<CommandTable> table) {
-        FtCommands ft = new FtCommands(new IndexAccess(table));
+        FtCommands ft = new FtCommands(table);
         return Stream.of(
                         ft.query("FT.AGGREGATE", -3, "1.1.0", Kind.AGGREGATE),
                         write("FT.ALIASADD", 3, "1.0.0", args -> ft.setAlias(args, false), Replay.MANUAL, DENYOOM),
@@ -136,18 +136,18 @@ public final class FtCommands {
                 .orElseThrow(() -> kind == Kind.INFO
                         ? IndexNames.unknown()
                         : new CommandException(Reply.Failure.ofScript(Errors.quoting("", name, ": no such index"))));
-        access.require(line.attached(), index, false);
+        new IndexAccess(table.get(), line).require(keys, index, false);
         return index;
     }
 
     private Mutation create(Args args) {
         IndexDefinition index = SchemaParser.definition(args);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return (keys, _) -> {
             if (keys.number() != 0) {
                 throw new CommandException("Cannot create index on db != 0");
             }
-            access.require(rights, index, false);
+            access.require(keys, index, false);
             if (IndexNames.find(keys, index.name()).isPresent()) {
                 throw new CommandException("Index already exists");
             }
@@ -160,7 +160,7 @@ public final class FtCommands {
         Args line = args.retained();
         return (keys, _) -> {
             IndexDefinition index = IndexNames.require(keys, line.bytesAt(1));
-            access.require(line.attached(), index, false);
+            new IndexAccess(table.get(), line).require(keys, index, false);
             store(keys, SchemaParser.altered(index, line));
             return Reply.OK;
         };
@@ -182,7 +182,7 @@ public final class FtCommands {
 
     private Mutation drop(Args args) {
         Bytes name = args.bytesAt(1);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         SearchArgs in = SearchArgs.of(args, 2);
         boolean deletesDocuments = in.take("DD");
         // Some clients send an empty argument in place of DD.
@@ -192,7 +192,7 @@ public final class FtCommands {
         in.end();
         return (keys, _) -> {
             IndexDefinition index = IndexNames.require(keys, name);
-            access.require(rights, index, deletesDocuments);
+            access.require(keys, index, deletesDocuments);
             long next = deletesDocuments ? deleteDocuments(keys, index, from, isStep) : 0;
             if (next > 0) {
                 return Reply.Int.of(next);
@@ -226,9 +226,9 @@ public final class FtCommands {
     }
 
     private Query list(Args args) {
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return keys -> names(all(keys).stream()
-                .filter(index -> access.allows(rights, index, false))
+                .filter(index -> access.allows(keys, index, false))
                 .map(IndexDefinition::name));
     }
 
@@ -239,11 +239,11 @@ public final class FtCommands {
     private Mutation setAlias(Args args, boolean mayExist) {
         Bytes alias = args.bytesAt(1);
         Bytes name = args.bytesAt(2);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return (keys, _) -> {
             IndexDefinition index = IndexNames.named(keys, name)
                     .orElseThrow(() -> new CommandException("Unknown index name (or name is an alias itself)"));
-            access.require(rights, index, false);
+            access.require(keys, index, false);
             if (IndexNames.named(keys, alias).isPresent()) {
                 throw new CommandException("Alias conflicts with an existing index name");
             }
@@ -251,7 +251,7 @@ public final class FtCommands {
                 if (!mayExist) {
                     throw new CommandException("Alias already exists");
                 }
-                access.require(rights, previous, false);
+                access.require(keys, previous, false);
             });
             IndexCatalog.put(keys, index.api(), new IndexCatalog.Alias(alias, name));
             return Reply.OK;
@@ -260,10 +260,10 @@ public final class FtCommands {
 
     private Mutation removeAlias(Args args) {
         Bytes alias = args.bytesAt(1);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return (keys, _) -> {
             access.require(
-                    rights,
+                    keys,
                     IndexNames.aliased(keys, alias).orElseThrow(() -> new CommandException("Alias does not exist")),
                     false);
             new Tables(keys.hiddenKeys()).remove(IndexCatalog.ALIASES, IndexNames.keyOf(alias));
@@ -273,10 +273,10 @@ public final class FtCommands {
 
     private Query listAliases(Args args) {
         Bytes name = args.bytesAt(1);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return keys -> {
             IndexDefinition index = IndexNames.require(keys, name);
-            access.require(rights, index, false);
+            access.require(keys, index, false);
             return names(IndexNames.aliasesOf(keys, index).stream());
         };
     }

@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 public final class SearchCommands {
     private static final String SINCE = "0.4.0";
 
-    private final IndexAccess access;
+    private final Supplier<CommandTable> table;
 
     /** The context of a deferred query. */
     public enum Documents {
@@ -59,12 +59,12 @@ public final class SearchCommands {
         ABSENT
     }
 
-    private SearchCommands(IndexAccess access) {
-        this.access = access;
+    private SearchCommands(Supplier<CommandTable> table) {
+        this.table = table;
     }
 
     public static List<Command> of(Supplier<CommandTable> table) {
-        SearchCommands all = new SearchCommands(new IndexAccess(table));
+        SearchCommands all = new SearchCommands(table);
         return Stream.of(
                         all.deferred("SEARCH.AGGREGATE", 4, Wait.UNTIL_TIMEOUT, Reply.NIL),
                         SEARCH.write("SEARCH.ALIASADD", 3, NONE, SINCE, all::addAlias, flags(DENYOOM))
@@ -98,13 +98,14 @@ public final class SearchCommands {
         return keys -> {
             requireFirstDatabase(keys);
             Bytes key = resolve(keys, line.bytesAt(1));
-            requireKey(line.attached(), key, false);
+            IndexAccess access = new IndexAccess(table.get(), line);
+            access.requireKey(keys, key, false);
             Optional<SearchIndexValue> found = keys.find(key, SearchIndexValue.class);
             if (found.isEmpty()) {
                 return ifMissing;
             }
             IndexDefinition definition = found.get().definitionAt(key);
-            access.require(line.attached(), definition, false);
+            access.require(keys, definition, false);
             IndexCatalog.requireOneHome(keys, definition);
             boolean isAbsent = definition.source() == IndexDefinition.Source.STREAM
                     && keys.typeOf(definition.prefixes().getFirst()).isEmpty();
@@ -135,12 +136,12 @@ public final class SearchCommands {
 
     private Mutation create(Args args) {
         Bytes key = args.bytesAt(1);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         Creation wanted = Creation.parse(new ArgReader(args, 2));
         return (keys, _) -> {
             requireFirstDatabase(keys);
             IndexDefinition definition = wanted.index().definitionAt(key);
-            access.require(rights, definition, false);
+            access.require(keys, definition, false);
             Optional<SearchIndexValue> found = keys.find(key, SearchIndexValue.class);
             if (found.isPresent()) {
                 if (wanted.mayExist() && found.get().defines(definition)) {
@@ -177,14 +178,14 @@ public final class SearchCommands {
 
     private Mutation drop(Args args) {
         Bytes key = args.bytesAt(1);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return (keys, _) -> {
             requireFirstDatabase(keys);
             Optional<SearchIndexValue> found = keys.find(key, SearchIndexValue.class);
             if (found.isEmpty()) {
                 return Reply.ZERO;
             }
-            access.require(rights, found.get().definitionAt(key), false);
+            access.require(keys, found.get().definitionAt(key), false);
             var _ = new Tables(keys.hiddenKeys()).remove(IndexCatalog.DEFINITIONS, IndexCatalog.keyOf(UPSTASH, key));
             return keys.remove(key) ? Reply.ONE : Reply.ZERO;
         };
@@ -192,11 +193,11 @@ public final class SearchCommands {
 
     private Mutation addAlias(Args args) {
         IndexCatalog.Alias alias = new IndexCatalog.Alias(args.bytesAt(1), args.bytesAt(2));
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return (keys, _) -> {
             requireFirstDatabase(keys);
-            requireKey(rights, alias.name(), true);
-            requireKey(rights, alias.index(), false);
+            access.requireKey(keys, alias.name(), true);
+            access.requireKey(keys, alias.index(), false);
             boolean isNew = new Tables(keys.hiddenKeys())
                             .sizeOf(IndexCatalog.ALIASES, IndexCatalog.keyOf(UPSTASH, alias.name()))
                     == 0;
@@ -207,10 +208,10 @@ public final class SearchCommands {
 
     private Mutation removeAlias(Args args) {
         Bytes name = args.bytesAt(1);
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return (keys, _) -> {
             requireFirstDatabase(keys);
-            requireKey(rights, name, true);
+            access.requireKey(keys, name, true);
             return new Tables(keys.hiddenKeys()).remove(IndexCatalog.ALIASES, IndexCatalog.keyOf(UPSTASH, name))
                     ? Reply.ONE
                     : Reply.ZERO;
@@ -218,13 +219,13 @@ public final class SearchCommands {
     }
 
     private Query listAliases(Args args) {
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         return keys -> {
             requireFirstDatabase(keys);
             List<Reply> pairs = new ArrayList<>();
             for (IndexCatalog.Alias alias : IndexCatalog.list(keys, IndexCatalog.ALIASES, UPSTASH)) {
                 keys.chargeWork(1 + (alias.name().length() + alias.index().length()) / Value.BYTES_PER_WORK_UNIT);
-                if (access.allowsKey(rights, alias.name(), false) && access.allowsKey(rights, alias.index(), false)) {
+                if (access.allowsKey(keys, alias.name(), false) && access.allowsKey(keys, alias.index(), false)) {
                     pairs.add(new Reply.Array(List.of(
                             new Reply.Bulk(alias.name().copy()),
                             new Reply.Bulk(alias.index().copy()))));
@@ -235,18 +236,12 @@ public final class SearchCommands {
     }
 
     private Query listIndexes(Args args) {
-        Bytes rights = args.attached();
+        IndexAccess access = new IndexAccess(table.get(), args);
         IndexListing listing = IndexListing.parse(new ArgReader(args, 1));
         return keys -> {
             requireFirstDatabase(keys);
-            return listing.reply(keys, key -> access.allowsKey(rights, key, false));
+            return listing.reply(keys, key -> access.allowsKey(keys, key, false));
         };
-    }
-
-    private void requireKey(Bytes rights, Bytes key, boolean writes) {
-        if (!access.allowsKey(rights, key, writes)) {
-            throw new CommandException("NOPERM No permissions to access a key");
-        }
     }
 
     private static void requireFirstDatabase(KeyspaceView keys) {
