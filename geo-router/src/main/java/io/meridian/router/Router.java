@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
@@ -76,6 +77,7 @@ public final class Router {
     private final NodeParts parts;
     private final RouteUpdater routeUpdater;
     private final List<GroupRoute> remoteAtStart;
+    private final NodeBudget budget;
     private final RequestBudget requestBudget;
     private final UsersFromLeader usersFromLeader;
     private final NonceSweeps nonceSweeps;
@@ -93,8 +95,7 @@ public final class Router {
      * @param localWaitMillis how long a session read waits for the local replica before it goes to the leader
      * @param keyBytesMax the maximum length of keys and channels
      * @param queueBytesMax the size limit of a transaction's queued commands and watched keys
-     * @param requestBudgetBytes the heap budget for large requests, see {@link RequestBudget}; subscriptions, tracked
-     *     keys and blocked commands each get a budget of half this size
+     * @param budget the heap for requests and for the state of clients
      */
     public record Settings(
             String self,
@@ -102,7 +103,7 @@ public final class Router {
             long localWaitMillis,
             int keyBytesMax,
             int queueBytesMax,
-            long requestBudgetBytes) {
+            NodeBudget budget) {
         NodeContext.Limits limits() {
             return new NodeContext.Limits(requestTimeoutMillis, localWaitMillis, keyBytesMax, queueBytesMax);
         }
@@ -126,9 +127,10 @@ public final class Router {
         this.credentials = credentials;
         this.sessions = new Sessions(loopContexts.values(), credentials, environment);
         this.layouts = new Layouts(context, routeTable, catalog);
-        this.requestBudget = new RequestBudget(settings.requestBudgetBytes());
+        this.budget = settings.budget();
+        this.requestBudget = new RequestBudget(budget.heapBytes() / 16);
 
-        long namesBytes = settings.requestBudgetBytes() / 2;
+        long namesBytes = budget.heapBytes() / 32;
         long processId = context.nextOrigin();
         long reporterId = context.nextOrigin();
         ChangeInterests interests = new ChangeInterests(namesBytes);
@@ -189,6 +191,11 @@ public final class Router {
         followReplicas();
         this.remoteAtStart =
                 routeTable.all().stream().filter(GroupRoute::isRemote).toList();
+    }
+
+    /** The heap that the node's requests and clients share. */
+    public NodeBudget budget() {
+        return budget;
     }
 
     /** The node's clock. */

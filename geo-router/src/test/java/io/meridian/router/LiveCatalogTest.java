@@ -11,6 +11,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.AccessToken;
@@ -372,7 +373,7 @@ final class LiveCatalogTest {
         replica.follow("home");
         replica.staleness(60_000);
         Router follower = Routers.of(
-                new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us here home"),
                 replica,
                 peers,
@@ -405,7 +406,7 @@ final class LiveCatalogTest {
                         List.of(new User("default", AccessToken.of("token-" + id), false, Optional.empty()))))
                 .toList();
         Supplier<Router> start = () -> Routers.of(
-                new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us here"),
                 replica,
                 SingleNode.noPeers(),

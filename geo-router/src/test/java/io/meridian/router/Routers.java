@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.Topology;
@@ -40,7 +41,7 @@ public final class Routers {
      */
     public static Router alone(EngineReplica replica, ManualTime time, long requestMillis) {
         return of(
-                new Router.Settings("here", requestMillis, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings("here", requestMillis, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us here"),
                 replica,
                 SingleNode.noPeers(),

@@ -44,7 +44,7 @@ final class ArchitectureTest {
             lua lua.text lua.runtime lua.compiler lua.library.common lua.library.string lua.library.json
             lua.library.binary lua.library
 
-            engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
+            engine engine.budget engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
             engine.database engine.topic.model engine.placement engine.queue.model engine.usage
             engine.script engine.part engine.packed engine.cold engine.query engine.keyspace engine.option engine.command
             engine.topic.capture engine.topic engine.topic.redis engine.topic.saved engine.queue

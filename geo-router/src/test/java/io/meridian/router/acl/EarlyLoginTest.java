@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.router.Router;
@@ -269,7 +270,7 @@ final class EarlyLoginTest {
         final RemoteLeaderFixture home = new RemoteLeaderFixture() {};
         final EngineReplica own = new EngineReplica("us/0", "here", time.loop());
         final Router router = Routers.of(
-                new Router.Settings("here", REQUEST_MILLIS, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings("here", REQUEST_MILLIS, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us here home"),
                 own,
                 home.new RemoteLeader(),

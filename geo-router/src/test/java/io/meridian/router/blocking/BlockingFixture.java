@@ -4,6 +4,7 @@ package io.meridian.router.blocking;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.FeedRequest;
@@ -29,7 +30,7 @@ abstract class BlockingFixture {
     final ManualTime time = new ManualTime();
     final EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
     final Router router = Routers.of(
-            new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+            new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
             Topologies.of("us here other"),
             replica,
             new Other(),

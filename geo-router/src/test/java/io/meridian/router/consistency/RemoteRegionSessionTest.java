@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.metadata.Consistency;
@@ -39,7 +40,7 @@ class RemoteRegionSessionTest {
 
     private RouterSession open() {
         Router router = Routers.of(
-                new Router.Settings("eu-1", 60_000, LOCAL_WAIT_MILLIS, 1024, 1 << 20, 1 << 24),
+                new Router.Settings("eu-1", 60_000, LOCAL_WAIT_MILLIS, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us us-1 us-2 us-3", "eu eu-1", "ap ap-1"),
                 replica,
                 new Others(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Session.ReplyMode;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.LoopContext;
@@ -82,7 +83,7 @@ class SessionSimulationTest {
             group = new LaggingGroup(time, random, NODES);
             for (String node : NODES) {
                 Router router = Routers.of(
-                        new Router.Settings(node, TIMEOUT_MILLIS, 20, 1024, 1 << 20, 1 << 24),
+                        new Router.Settings(node, TIMEOUT_MILLIS, 20, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                         Topologies.of("us us-1 us-2 us-3", "eu eu-1", "ap ap-1"),
                         group.node(node),
                         group.peers(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -90,7 +91,7 @@ final class ReplicaFeedTest {
 
     private Router router(String node, Topology topology, Map<String, Replica> ownReplicas) {
         return Routers.of(
-                new Router.Settings(node, 2_000, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings(node, 2_000, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 topology,
                 ownReplicas,
                 new Network(),

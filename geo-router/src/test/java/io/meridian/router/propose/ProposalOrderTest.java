@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
@@ -49,7 +50,7 @@ class ProposalOrderTest {
     private final SentBatches peers = new SentBatches();
     private final List<Reply> replies = new ArrayList<>();
     private final Router router = new Router(
-            new Router.Settings("eu-1", 60_000, 0, 1024, 1 << 20, 1 << 24),
+            new Router.Settings("eu-1", 60_000, 0, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
             Topologies.of("us us-1 us-2 us-3", "eu eu-1"),
             Map.of("us/0", replica),
             new Credentials(new Catalog(List.of(), Optional.empty()), AllCommands.TABLE),

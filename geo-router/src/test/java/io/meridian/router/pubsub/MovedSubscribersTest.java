@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.Router;
@@ -32,7 +33,7 @@ final class MovedSubscribersTest {
     private final EngineReplica source = new EngineReplica("us/0", "here", time.loop());
     private final EngineReplica target = new EngineReplica("eu/0", "here", time.loop());
     private final Router router = Routers.of(
-            new Router.Settings("here", REQUEST_MILLIS, 50, 1024, 1 << 20, 1 << 24),
+            new Router.Settings("here", REQUEST_MILLIS, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
             Topologies.of("us here", "eu there"),
             Map.of("us/0", source, "eu/0", target),
             SingleNode.noPeers(),

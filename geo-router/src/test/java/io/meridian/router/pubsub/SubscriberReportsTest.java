@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.proto.NodeRequest;
 import io.meridian.router.Router;
@@ -64,7 +65,7 @@ class SubscriberReportsTest {
 
     private Router router(String node) {
         return Routers.of(
-                new Router.Settings(node, 600, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings(node, 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us here there"),
                 replica,
                 link,

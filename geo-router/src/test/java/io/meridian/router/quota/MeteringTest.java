@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.router.Router;
 import io.meridian.router.RouterSession;
@@ -32,7 +33,7 @@ final class MeteringTest {
 
     private final class Client {
         private final Router router = Routers.of(
-                new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us here"),
                 replica,
                 SingleNode.noPeers(),

@@ -7,6 +7,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.metadata.limit.Quota;
@@ -47,7 +48,7 @@ final class QuotaTest {
     private Router with(Quota quota) {
         replica = new EngineReplica("us/0", "here", loop);
         return Routers.of(
-                new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+                new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 Topologies.of("us here"),
                 replica,
                 SingleNode.noPeers(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.Router;
@@ -27,7 +28,7 @@ final class RemoteMeteringTest {
     private final EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
     private final List<CommandBatch> reports = new ArrayList<>();
     private final Router router = Routers.of(
-            new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+            new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
             Topologies.of("us former leader", "eu here"),
             replica,
             new Voters(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.CommandDiagnostics.SlowCommand;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
@@ -37,7 +38,7 @@ final class DiagnosticsTest {
     private final ManualTime time = new ManualTime();
     private final EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
     private final Router router = Routers.of(
-            new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+            new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
             Topologies.of("us here"),
             replica,
             new RemoteLeaderFixture() {}.new RemoteLeader(),

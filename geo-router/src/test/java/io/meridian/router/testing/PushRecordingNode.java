@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.router.Router;
 import io.meridian.router.RouterSession;
 import io.meridian.router.Routers;
@@ -19,7 +20,7 @@ public final class PushRecordingNode {
     public final ManualTime time = new ManualTime();
     public final EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
     public final Router router = Routers.of(
-            new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+            new Router.Settings("here", 600, 50, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
             Topologies.of("us here"),
             replica,
             new RemoteLeaderFixture() {}.new RemoteLeader(),

@@ -3,6 +3,7 @@ package io.meridian.router.testing;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.testing.Batches;
@@ -55,7 +56,8 @@ public abstract class RemoteLeaderFixture {
 
     private Router newRouter() {
         return Routers.of(
-                new Router.Settings("here", TIMEOUT_MILLIS, LOCAL_WAIT_MILLIS, 1024, 1 << 20, 1 << 24),
+                new Router.Settings(
+                        "here", TIMEOUT_MILLIS, LOCAL_WAIT_MILLIS, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                 topology(),
                 replica,
                 new RemoteLeader(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.testing;
 
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.router.Router;
 import io.meridian.router.Routers;
 import io.meridian.router.local.BlockedClients;
@@ -30,7 +31,7 @@ public final class SimulatedRegion {
         network = new SimulatedNetwork(time, random, group);
         for (String node : NODES) {
             Router router = Routers.of(
-                    new Router.Settings(node, TIMEOUT_MILLIS, 20, 1024, 1 << 20, 1 << 24),
+                    new Router.Settings(node, TIMEOUT_MILLIS, 20, 1024, 1 << 20, NodeBudget.ofHeap(1 << 28)),
                     Topologies.of("us us-1 us-2 us-3"),
                     group.node(node),
                     network.from(node),

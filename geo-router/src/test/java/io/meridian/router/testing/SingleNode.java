@@ -2,6 +2,7 @@
 package io.meridian.router.testing;
 
 import io.meridian.engine.SipHash;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.AccessPolicy;
@@ -75,7 +76,12 @@ public final class SingleNode implements AutoCloseable {
         credentials.signed().enable(new SigningKeys(AccessToken.of("the-signing-secret"), "test"));
         this.router = new Router(
                 new Router.Settings(
-                        "us-1", requestMillis, requestMillis, KEY_BYTES_MAX, queueBytesMax, requestBudgetBytes),
+                        "us-1",
+                        requestMillis,
+                        requestMillis,
+                        KEY_BYTES_MAX,
+                        queueBytesMax,
+                        new NodeBudget(16 * requestBudgetBytes, 0, 1)),
                 Topologies.of("us us-1"),
                 Map.of("us/0", replica),
                 credentials,

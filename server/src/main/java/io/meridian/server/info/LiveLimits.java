@@ -37,7 +37,7 @@ public final class LiveLimits {
     private final Map<Integer, MemoryRules.DatabaseRules> managed = new ConcurrentHashMap<>();
     private volatile MemoryRules memory;
     private volatile int connections;
-    private volatile Consumer<MemoryRules> memoryListener = _ -> {};
+    private Consumer<MemoryRules> memoryListener = _ -> {};
 
     /**
      * Starts with the configured limits.
@@ -167,9 +167,9 @@ public final class LiveLimits {
         changeMemory(now -> now.withBytesMax(bytes == 0 ? configuredMemoryBytes : bytes));
     }
 
-    /** Sets the listener for changes of {@link #memory}. */
-    public void onMemory(Consumer<MemoryRules> listener) {
-        memoryListener = listener;
+    /** Adds a listener for changes of {@link #memory}. */
+    public synchronized void onMemory(Consumer<MemoryRules> listener) {
+        memoryListener = memoryListener.andThen(listener);
     }
 
     /** The maximum number of clients, for RESP and HTTP each. No client can lower it for managed databases. */

@@ -9,6 +9,7 @@ import io.meridian.control.identity.BootstrapMarker;
 import io.meridian.control.move.Mover;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.index.Indexes;
 import io.meridian.kafka.leader.LeaderEndpoint;
@@ -75,6 +76,7 @@ public final class Serving implements AutoCloseable {
     private final SharedResources shared;
     private final Environment environment;
     private final LiveLimits limits;
+    private final NodeBudget budget;
     private final Components components = new Components();
     private volatile boolean isServing;
     private final PersistentChannels channels;
@@ -107,6 +109,8 @@ public final class Serving implements AutoCloseable {
         this.shared = shared;
         this.environment = Environment.of(shared.clock());
         this.limits = new LiveLimits(config, shared.heapBytes());
+        this.budget = new NodeBudget(shared.heapBytes(), limits.memoryBytes(), shared.nodes());
+        limits.onMemory(rules -> budget.keyBytesMax(rules.bytesMax()));
         CompletableFuture<SavedRecords> records = SavedRecords.loadInBackground(config.data());
         PeerSetup setup = PeerSetup.of(config, found.topology().digest(), certificates, shared);
         PeerChannels peers = setup.channels();
@@ -333,7 +337,7 @@ public final class Serving implements AutoCloseable {
                         config.timeouts().sessionWait().toMillis(),
                         config.limits().keyBytes(),
                         config.limits().transactionBytes(Runtime.getRuntime().maxMemory(), shared.nodes()),
-                        shared.heapBytes() / REQUEST_BUDGET_DIVISOR),
+                        budget),
                 topology,
                 replicas.byGroup(),
                 new Credentials(config.databases().newCatalog(), AllCommands.TABLE),

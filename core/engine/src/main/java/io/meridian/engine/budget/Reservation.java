@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.budget;
+
+import io.meridian.engine.CommandException;
+
+/**
+ * The memory that one piece of work holds of the {@link NodeBudget}. It draws in steps, so a charge per row is cheap.
+ * For one thread at a time.
+ */
+public final class Reservation implements AutoCloseable {
+    private static final long STEP_BYTES = 16 << 10;
+
+    private final NodeBudget budget;
+    private final Use use;
+    private final int database;
+    private long bytes;
+    private long drawnBytes;
+
+    Reservation(NodeBudget budget, Use use, int database) {
+        this.budget = budget;
+        this.use = use;
+        this.database = database;
+    }
+
+    /** The bytes that are charged. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Adds the bytes if the node has room for them; otherwise adds nothing and returns false. */
+    public boolean tryCharge(long more) {
+        if (more > drawnBytes - bytes) {
+            // Capped, so that an estimate near Long.MAX_VALUE is refused instead of overflowing.
+            long missing = Math.min(more, Long.MAX_VALUE / 2) - (drawnBytes - bytes);
+            long step = Math.max(missing, STEP_BYTES);
+            if (!budget.tryAcquire(use, database, step)) {
+                return false;
+            }
+            drawnBytes += step;
+        }
+        bytes += more;
+        return true;
+    }
+
+    /**
+     * Adds the bytes.
+     *
+     * @throws CommandException {@code BUSY} if the node has no room at the moment, {@code OOM} if it never has
+     */
+    public void charge(long more) {
+        if (!tryCharge(more)) {
+            long bytesMax = budget.databaseBytesMax();
+            throw CommandException.limit(
+                    more > bytesMax - bytes
+                            ? "OOM the request needs more than the " + bytesMax
+                                    + " bytes that this node has for one database's requests; ask for less"
+                            : "BUSY this node has no memory for the request at the moment; try again, or ask for less");
+        }
+    }
+
+    /** Gives back some of the charged bytes. */
+    public void release(long fewer) {
+        bytes -= fewer;
+        long spare = drawnBytes - bytes;
+        if (spare > 2 * STEP_BYTES) {
+            budget.release(use, database, spare);
+            drawnBytes = bytes;
+        }
+    }
+
+    /** Gives back everything. The reservation may be charged again. */
+    @Override
+    public void close() {
+        if (drawnBytes != 0) {
+            budget.release(use, database, drawnBytes);
+        }
+        bytes = 0;
+        drawnBytes = 0;
+    }
+}

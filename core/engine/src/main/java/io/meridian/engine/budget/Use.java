@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.budget;
+
+import java.util.Locale;
+
+/** What memory from the {@link NodeBudget} is used for. */
+public enum Use {
+    /** Requests that are being received, or are queued in a transaction. */
+    REQUESTS(Holding.BRIEF),
+    /** What a query allocates while it runs: its parsed form, hits, rows and groups. */
+    QUERIES(Holding.BRIEF),
+    /** Values and buffers of backups, restores, imports, exports and moves. */
+    TRANSFERS(Holding.BRIEF),
+    /** Documents that wait for an index, and the index's write buffer. */
+    INDEXING(Holding.BRIEF),
+    /** Rows of queries that clients have yet to fetch. */
+    CURSORS(Holding.LASTING);
+
+    /** For how long memory is held. */
+    enum Holding {
+        /** Until work in progress ends, or a timeout ends it. */
+        BRIEF,
+        /** For as long as a client likes. */
+        LASTING
+    }
+
+    private final Holding holding;
+
+    Use(Holding holding) {
+        this.holding = holding;
+    }
+
+    boolean isLasting() {
+        return holding == Holding.LASTING;
+    }
+
+    /** The name in metrics. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
