@@ -234,7 +234,11 @@ final class OpenIndex {
             close(End.KEEP, true, Errors.VALUE_UNREADABLE);
         } catch (IOException | RuntimeException | OutOfMemoryError failed) {
             LOG.error("an index of database {} has failed, and will be opened again", id.database(), failed);
-            close(End.KEEP, true, FailureKind.TRYAGAIN.failure("the index has failed on this node; see its log"));
+            if (isDamaged()) {
+                close(End.ERASE, false, Errors.KEYS_MOVING);
+            } else {
+                close(End.KEEP, true, FailureKind.TRYAGAIN.failure("the index has failed on this node; see its log"));
+            }
         }
         synchronized (this) {
             isScheduled = false;
@@ -484,9 +488,24 @@ final class OpenIndex {
         } catch (AlreadyClosedException _) {
             return new IndexHost.Answer(Errors.KEYS_MOVING, 0);
         } catch (IOException | UncheckedIOException unreadable) {
-            LOG.error("an index of database {} is unreadable, and will be built again", id.database(), unreadable);
-            closeSoon(End.ERASE);
-            return new IndexHost.Answer(Errors.KEYS_MOVING, 0);
+            return rebuild(unreadable);
+        } catch (RuntimeException failed) {
+            if (!isDamaged()) {
+                throw failed;
+            }
+            return rebuild(failed);
         }
+    }
+
+    private boolean isDamaged() {
+        IndexFiles open = files;
+        return open != null && open.isDamaged();
+    }
+
+    /** Has the files deleted. The router repeats the query, which opens the index again and waits for its scan. */
+    private IndexHost.Answer rebuild(Exception unreadable) {
+        LOG.error("an index of database {} is unreadable, and will be built again", id.database(), unreadable);
+        closeSoon(End.ERASE);
+        return new IndexHost.Answer(Errors.KEYS_MOVING, 0);
     }
 }

@@ -30,7 +30,6 @@ import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.FilterMergePolicy;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
-import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.MergeTrigger;
 import org.apache.lucene.index.ReaderManager;
@@ -39,9 +38,6 @@ import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.index.TieredMergePolicy;
 import org.apache.lucene.store.AlreadyClosedException;
-import org.apache.lucene.store.Directory;
-import org.apache.lucene.store.MMapDirectory;
-import org.apache.lucene.store.NoLockFactory;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +46,7 @@ public final class IndexFiles {
     /** Limit (search): Write buffer of an index | {BUFFER_BYTES}, only while it is being indexed | It is flushed */
     private static final long BUFFER_BYTES = 32L << 20;
 
-    private final Directory directory;
+    private final VerifyingDirectory directory;
     private final SharedMerges merges;
     private final IndexWriter writer;
     private final ReaderManager readers;
@@ -74,19 +70,13 @@ public final class IndexFiles {
     /** Opens or creates an index, and verifies the checksums of its files. */
     public IndexFiles(Path folder, List<VectorField> vectors, MergeThreads threads, LongSupplier wallMillis)
             throws IOException {
-        // The node locks its whole data folder, and opens each index once.
-        this.directory = new MMapDirectory(folder, NoLockFactory.INSTANCE);
+        this.directory = new VerifyingDirectory(folder);
         this.merges = new SharedMerges(threads);
         IndexWriter opened = null;
         try {
             opened = new IndexWriter(
                     directory,
                     config(vectors, threads.hasDiskSpace(), wallMillis).setMergeScheduler(merges));
-            try (DirectoryReader reader = DirectoryReader.open(opened)) {
-                for (LeafReaderContext leaf : reader.leaves()) {
-                    leaf.reader().checkIntegrity();
-                }
-            }
             this.readers = new ReaderManager(opened);
             this.writer = opened;
         } catch (IOException | RuntimeException failed) {
@@ -112,6 +102,8 @@ public final class IndexFiles {
                 })
                 .setMergePolicy(
                         withinDiskSpace(hasGraphs ? new LinkingMergePolicy(tiered, wallMillis) : tiered, hasDiskSpace))
+                // Opening a segment reads all of it. With a warmer, the merge's thread does that, not the indexer's.
+                .setMergedSegmentWarmer(_ -> {})
                 .setRAMBufferSizeMB(BUFFER_BYTES >> 20)
                 .setMaxFullFlushMergeWaitMillis(0)
                 .setCommitOnClose(false);
@@ -226,6 +218,11 @@ public final class IndexFiles {
     /** The published state; throws AlreadyClosedException after {@link #close}. Release it with {@code decRef}. */
     public DirectoryReader acquire() throws IOException {
         return readers.acquire();
+    }
+
+    /** Whether any thread has read bytes other than those written. The files must then be deleted. */
+    public boolean isDamaged() {
+        return directory.isDamaged();
     }
 
     public boolean isMerging() {

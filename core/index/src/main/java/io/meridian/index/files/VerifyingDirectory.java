@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.index.files;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import org.apache.lucene.codecs.CodecUtil;
+import org.apache.lucene.index.CorruptIndexException;
+import org.apache.lucene.store.FilterDirectory;
+import org.apache.lucene.store.IOContext;
+import org.apache.lucene.store.IndexInput;
+import org.apache.lucene.store.MMapDirectory;
+import org.apache.lucene.store.NoLockFactory;
+import org.apache.lucene.util.IOUtils;
+
+/**
+ * A folder of memory-mapped Lucene files that returns only the bytes that were written.
+ *
+ * <p>Lucene has one checksum per file, which a query never checks. Opening a file here verifies that checksum, and
+ * computes one for each block in the same pass. {@link VerifyingInput} checks a block whenever it reads it. The files
+ * keep Lucene's format.
+ */
+final class VerifyingDirectory extends FilterDirectory {
+    /** A random read copies and checks a whole block, and each block's checksum takes four bytes of heap. */
+    static final int BLOCK_BYTES = 1 << 10;
+
+    private volatile boolean isDamaged;
+
+    VerifyingDirectory(Path folder) throws IOException {
+        // The node locks its whole data folder, and opens each index once.
+        super(new MMapDirectory(folder, NoLockFactory.INSTANCE));
+    }
+
+    /** Whether a read has failed its check. Lucene wraps the exception in several ways, so callers ask here. */
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    @Override
+    public IndexInput openInput(String name, IOContext context) throws IOException {
+        IndexInput mapped = in.openInput(name, context);
+        try {
+            return new VerifyingInput(new OpenFile(mapped));
+        } catch (IOException | RuntimeException | InternalError failed) {
+            IOUtils.closeWhileHandlingException(mapped);
+            throw failed;
+        }
+    }
+
+    /** A mapped file and the checksums of its blocks, which all of its inputs share. */
+    final class OpenFile {
+        private final IndexInput mapped;
+        private final int[] checksums;
+
+        private OpenFile(IndexInput mapped) throws IOException {
+            this.mapped = mapped;
+            long length = mapped.length();
+            this.checksums = new int[Math.toIntExact(Math.ceilDiv(length, BLOCK_BYTES))];
+            if (length < CodecUtil.footerLength()) {
+                throw damaged("it is too short");
+            }
+            // Lucene's checksum is the last eight bytes, and covers all before them.
+            long covered = length - Long.BYTES;
+            CRC32 whole = new CRC32();
+            byte[] block = new byte[BLOCK_BYTES];
+            IndexInput source = mapped.clone();
+            for (int number = 0; number < checksums.length; number++) {
+                long start = (long) number * BLOCK_BYTES;
+                int bytes = (int) Math.min(BLOCK_BYTES, length - start);
+                checksums[number] = copy(source, start, block, bytes);
+                whole.update(block, 0, Math.clamp(covered - start, 0, bytes));
+            }
+            var _ = copy(source, covered, block, Long.BYTES);
+            if (ByteBuffer.wrap(block).getLong() != whole.getValue()) {
+                throw damaged("its checksum does not match its content");
+            }
+        }
+
+        /** The whole file, unchecked. Each reader needs its own clone. */
+        IndexInput mapped() {
+            return mapped;
+        }
+
+        /** Copies and checks the block that starts at an offset; returns its length. */
+        int read(IndexInput source, long start, byte[] block) throws IOException {
+            int bytes = (int) Math.min(BLOCK_BYTES, mapped.length() - start);
+            if (copy(source, start, block, bytes) != checksums[(int) (start / BLOCK_BYTES)]) {
+                throw damaged("the block at offset " + start + " has changed");
+            }
+            return bytes;
+        }
+
+        /** Returns the checksum of the copy, because the mapped bytes can change between a check and their use. */
+        private int copy(IndexInput source, long start, byte[] block, int bytes) throws IOException {
+            try {
+                source.seek(start);
+                source.readBytes(block, 0, bytes);
+                CRC32C checksum = new CRC32C();
+                checksum.update(block, 0, bytes);
+                return (int) checksum.getValue();
+            } catch (InternalError fault) {
+                // The JVM's form of SIGBUS: the file was truncated, or the disk cannot read the page.
+                throw damaged("offset " + start + " cannot be read: " + fault.getMessage());
+            }
+        }
+
+        private CorruptIndexException damaged(String how) {
+            isDamaged = true;
+            return new CorruptIndexException(how, mapped);
+        }
+    }
+}
