@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.index.IndexHost;
 import io.meridian.engine.index.IndexRequest;
+import io.meridian.engine.query.DeferredRead;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Environment;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes a {@link LocalRead} whose query was deferred to an index.
+ * Completes a {@link LocalRead} whose query was deferred to an index, or to frozen values.
  *
  * <p>The query itself has met the consistency level. The index then catches up with at least the state that the query
  * saw, while no thread waits, and is searched as a long read without the group's lock.
@@ -27,7 +30,7 @@ final class IndexedRead implements LocalRead.Completion {
     private final LocalRead.Completion completion;
     private final Runnable onUnconfirmedExpiry;
     private final boolean isEventual;
-    private volatile @Nullable IndexRequest request;
+    private volatile @Nullable DeferredRead request;
     private volatile long settledMillis;
     // Set for a repetition, which must confirm an expiry and then judge all by the first attempt's time.
     private volatile long unconfirmedMillis;
@@ -57,7 +60,7 @@ final class IndexedRead implements LocalRead.Completion {
         return new LocalRead(read.longReads(), read.replica(), read.database(), read.number(), keys -> {
             request = null;
             keys.deferTo(rest -> {
-                request = firstMillis == 0 ? (IndexRequest) rest : ((IndexRequest) rest).asOf(firstMillis);
+                request = firstMillis != 0 && rest instanceof IndexRequest search ? search.asOf(firstMillis) : rest;
                 settledMillis = keys.settledMillis();
                 var _ = keys.isExpired(unconfirmedMillis);
             });
@@ -67,50 +70,63 @@ final class IndexedRead implements LocalRead.Completion {
 
     @Override
     public void done(Reply reply, Replica.ReadPosition shown, long nanos) {
-        IndexRequest rest = request;
+        DeferredRead rest = request;
         if (rest == null || reply instanceof Reply.Failure) {
             completion.done(reply, shown, nanos);
         } else if (completion.shouldContinue()) {
-            read.longReads().indexes().prepare(read.replica(), rest, search -> queue(rest, search, shown));
+            resume(rest, shown);
         }
     }
 
-    private void queue(IndexRequest rest, Supplier<IndexHost.Answer> search, Replica.ReadPosition first) {
+    private void resume(DeferredRead rest, Replica.ReadPosition shown) {
+        if (rest instanceof DeferredRead.Frozen frozen) {
+            queue(
+                    () -> new IndexHost.Answer(frozen.finish(), 0),
+                    (answer, nanos) -> completion.done(answer.reply(), shown, nanos));
+        } else {
+            IndexRequest asked = (IndexRequest) rest;
+            read.longReads()
+                    .indexes()
+                    .prepare(
+                            read.replica(),
+                            asked,
+                            search -> queue(search, (answer, nanos) -> complete(asked, answer, shown, nanos)));
+        }
+    }
+
+    /** @param then receives the answer and its run time, on the completion executor */
+    private void queue(Supplier<IndexHost.Answer> search, ObjLongConsumer<IndexHost.Answer> then) {
         long queuedNanos = read.longReads().environment().clock().nanos();
         try {
             read.longReadExecutor(completion).execute(() -> {
                 boolean isOverdue = read.longReads().isOverdue(read.database(), queuedNanos);
-                run(rest, isOverdue ? () -> new IndexHost.Answer(ScriptBudget.EXHAUSTED, 0) : search, first);
+                run(isOverdue ? () -> new IndexHost.Answer(ScriptBudget.EXHAUSTED, 0) : search, then);
             });
         } catch (RejectedExecutionException _) {
             completion.failed("too many long queries are queued");
         }
     }
 
-    private void run(IndexRequest rest, Supplier<IndexHost.Answer> search, Replica.ReadPosition first) {
+    private void run(Supplier<IndexHost.Answer> search, ObjLongConsumer<IndexHost.Answer> then) {
         Environment environment = read.longReads().environment();
         long startNanos = environment.stopwatchNanos();
         IndexHost.Answer answer = answerOf(search);
         long nanos = environment.stopwatchNanos() - startNanos;
         read.longReads().budgets().charge(read.replica(), read.database(), nanos);
-        // The index may show later entries too.
-        Replica.ReadPosition shown = read.replica()
-                .readPosition(
-                        read.database(),
-                        first.isComplete() ? first.index() : first.index() - 1,
-                        first.stalenessMillis());
-        completionExecutor.execute(() -> complete(rest, answer, shown, nanos));
+        completionExecutor.execute(() -> then.accept(answer, nanos));
     }
 
     private static IndexHost.Answer answerOf(Supplier<IndexHost.Answer> search) {
         try {
             return search.get();
+        } catch (CommandException refused) {
+            return new IndexHost.Answer(refused.reply(), 0);
         } catch (RuntimeException | Error broken) {
             return new IndexHost.Answer(Reply.Failure.internalError(broken), 0);
         }
     }
 
-    private void complete(IndexRequest rest, IndexHost.Answer answer, Replica.ReadPosition shown, long nanos) {
+    private void complete(IndexRequest rest, IndexHost.Answer answer, Replica.ReadPosition first, long nanos) {
         Reply reply = answer.reply();
         if (reply.equals(Errors.KEYS_MOVING)
                 || Errors.isAsleep(reply)
@@ -121,7 +137,9 @@ final class IndexedRead implements LocalRead.Completion {
             firstMillis = rest.nowMillis();
             onUnconfirmedExpiry.run();
         } else {
-            completion.done(reply, shown, nanos);
+            // The index may show later entries too.
+            long index = first.isComplete() ? first.index() : first.index() - 1;
+            completion.done(reply, read.replica().readPosition(read.database(), index, first.stalenessMillis()), nanos);
         }
     }
 

@@ -127,7 +127,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
             } else if (completion.shouldContinue()) {
                 try {
                     Query charged = charged();
-                    longReadExecutor(completion).execute(() -> readLong(charged));
+                    lockingExecutor(completion).execute(() -> readLong(charged));
                 } catch (RejectedExecutionException _) {
                     completion.failed("too many long queries are queued");
                 }
@@ -203,7 +203,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
             } else if (completion.shouldContinue()) {
                 readNewest(
                         checked.wrap(charged(), false),
-                        longReadExecutor(completion),
+                        lockingExecutor(completion),
                         completion,
                         (later, seen) -> completionExecutor.execute(() -> complete.with(later, seen)));
             }
@@ -225,6 +225,14 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
             public void failed(String reason) {
                 completion.failed(reason);
             }
+        });
+    }
+
+    /** The executor for long queries that take the group's lock. */
+    private Executor lockingExecutor(Completion completion) {
+        return reading -> longReadExecutor(completion).execute(() -> {
+            replica.yieldToWrites();
+            reading.run();
         });
     }
 

@@ -9,6 +9,7 @@ import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Environment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * {@link LocalRead} submits them.
  *
  * <p>The pool is small, because it competes with other clients for CPU. Idle threads exit, so it needs no closing.
- * Databases are served round-robin, and one that has used up its {@linkplain TimeBudgets time budget} waits. One that
- * is close to that gets a single thread, so that the other stays free for its neighbours.
+ * Databases are served round-robin, and the last free thread is only for a database that has none. One that has used up
+ * its {@linkplain TimeBudgets time budget} waits, and one that is close to that gets a single thread.
  */
 public final class LongReads {
     private static final Logger LOG = LoggerFactory.getLogger(LongReads.class);
@@ -41,7 +42,12 @@ public final class LongReads {
     /** A query's deadline. It may queue behind others, and then visit about a million elements. */
     public static final long DEADLINE_MILLIS = 60_000;
 
-    static final int THREADS = 2;
+    /**
+     * Limit (waiting): Long reads and searches that run at once | {THREADS} per node; the last thread is only for a
+     * database that has none | They wait
+     */
+    static final int THREADS = 3;
+
     /**
      * Limit (waiting): Long reads waiting for a thread | {WAITING_MAX} per database and group; databases are served
      * round-robin | Retried for {DEADLINE_MILLIS}
@@ -101,10 +107,7 @@ public final class LongReads {
 
     /** The executor for a database's queries. It throws RejectedExecutionException when the queue is full. */
     Executor executorFor(Replica replica, int database) {
-        return query -> add(replica.group(), database, () -> {
-            replica.yieldToWrites();
-            query.run();
-        });
+        return query -> add(replica.group(), database, query);
     }
 
     /**
@@ -121,7 +124,7 @@ public final class LongReads {
 
     private synchronized void add(String group, int database, Runnable query) {
         Queue<Queued> queries = queues.computeIfAbsent(new Account(group, database), _ -> new ArrayDeque<>());
-        if (queries.size() >= WAITING_MAX + THREADS - running.size()) {
+        if (queries.size() >= WAITING_MAX + THREADS - 1 - Collections.frequency(running, database)) {
             throw new RejectedExecutionException("too many long queries are queued");
         }
         queries.add(new Queued(
@@ -146,6 +149,7 @@ public final class LongReads {
 
     private synchronized void finished(Queued queued) {
         running.remove(Integer.valueOf(queued.database));
+        notifyAll();
     }
 
     /** Whether a query that was queued at this time must be refused, because its database is still in debt. */
@@ -156,7 +160,7 @@ public final class LongReads {
     }
 
     private boolean isDue(Queued queued) {
-        boolean hasOneThread = !queued.isCharged || budgets.isBusy(queued.database);
+        boolean hasOneThread = !queued.isCharged || running.size() == THREADS - 1 || budgets.isBusy(queued.database);
         return budgets.waitNanos(queued.database) == 0
                 ? !(hasOneThread && running.contains(queued.database))
                 : isOverdue(queued.database, queued.sinceNanos);

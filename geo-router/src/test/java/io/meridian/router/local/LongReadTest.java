@@ -10,6 +10,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.query.DeferredRead;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.Frontend;
@@ -18,6 +19,7 @@ import io.meridian.router.testing.ManualTime;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.token.SessionToken;
+import io.meridian.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +43,7 @@ class LongReadTest {
 
     /**
      * Adds test commands. {@code LOOK} is expensive, blocks until another client is answered, and returns its thread.
-     * {@code LOOKED} counts the finished LOOKs. {@code EXHAUST} runs out of memory. {@code GLANCE} returns its thread,
+     * {@code LOOKLATER} does that without the lock. {@code LOOKED} counts the finished LOOKs and the started LOOKLATERs. {@code EXHAUST} runs out of memory. {@code GLANCE} returns its thread,
      * and costs so much that one counts as short and two do not.
      */
     private CommandTable commands() {
@@ -49,14 +51,20 @@ class LongReadTest {
         rows.add(GENERIC.read("LOOK", 1, KeySpec.NONE, "1.0.0", _ -> keys -> {
             keys.chargeWork(1_000_000);
             try {
-                return Reply.Bulk.of(othersAnswered.await(10, TimeUnit.SECONDS) + " on "
-                        + Thread.currentThread().getName());
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
+                return awaitOthers();
             } finally {
                 looked.incrementAndGet();
             }
         }));
+        rows.add(GENERIC.read(
+                "LOOKLATER",
+                1,
+                KeySpec.NONE,
+                "1.0.0",
+                _ -> keys -> keys.defer((DeferredRead.Frozen) () -> {
+                    looked.incrementAndGet();
+                    return awaitOthers();
+                })));
         rows.add(GENERIC.read("LOOKED", 1, KeySpec.NONE, "1.0.0", _ -> _ -> new Reply.Int(looked.get())));
         rows.add(GENERIC.read("EXHAUST", 1, KeySpec.NONE, "1.0.0", _ -> keys -> {
             keys.chargeWork(1_000_000);
@@ -67,6 +75,15 @@ class LongReadTest {
             return Reply.Bulk.of(Thread.currentThread().getName());
         }));
         return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values(), AllCommands.PARTS);
+    }
+
+    private Reply awaitOthers() {
+        try {
+            return Reply.Bulk.of(othersAnswered.await(10, TimeUnit.SECONDS) + " on "
+                    + Thread.currentThread().getName());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @AfterEach
@@ -88,6 +105,31 @@ class LongReadTest {
 
         assertThat(look.get(10, TimeUnit.SECONDS).toString()).contains("true on long-read-");
         assertThat(write).as("taken before the read is answered").isNotDone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"eventual", "session", "bounded=500", "linearizable"})
+    void writesPassWhileAReadFinishesOnFrozenValues(String level) throws Exception {
+        CompletableFuture<Reply> look = send(open(level), "LOOKLATER");
+        Await.until("the rest of the read runs", () -> looked.get() == 1);
+
+        assertThat(send(open(level), "SET k v").get(10, TimeUnit.SECONDS)).isEqualTo(Reply.OK);
+        assertThat(look).isNotDone();
+        othersAnswered.countDown();
+
+        assertThat(look.get(10, TimeUnit.SECONDS).toString()).contains("true on long-read-");
+    }
+
+    @Test
+    void oneDatabaseLeavesAThreadForItsNeighbours() throws Exception {
+        for (int i = 0; i < 2 * LongReads.THREADS; i++) {
+            var _ = send(open("session"), "LOOKLATER");
+        }
+        Await.until("two reads run", () -> looked.get() >= 2);
+
+        assertThat(node.router().longReads().supply(7, looked::get).get(5, TimeUnit.SECONDS))
+                .isEqualTo(LongReads.THREADS - 1);
+        othersAnswered.countDown();
     }
 
     @ParameterizedTest

@@ -28,6 +28,11 @@ record Buckets(long duration, long alignment) {
         return plus(first(time), duration / 2);
     }
 
+    /** The number of buckets from one time to a later one, up to {@code max}. */
+    long count(long from, long to, long max) {
+        return Math.min(max - 1, (to - from) / duration + (offsetOf(to) < offsetOf(from) ? 1 : 0)) + 1;
+    }
+
     private long offsetOf(long time) {
         return Math.floorMod(time - alignment, duration);
     }

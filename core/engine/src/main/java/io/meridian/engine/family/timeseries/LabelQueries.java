@@ -14,6 +14,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.command.RequestPolicy;
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ArgReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -154,30 +155,35 @@ public final class LabelQueries {
                 .filter(Aggregator::isReducer)
                 .orElseThrow(() -> Arguments.error("Invalid reducer type"));
         Bytes label = args.bytesAt(groupAt).copy();
-        return keys -> {
-            ReplyLimit limit = new ReplyLimit();
-            SeriesGroups groups = new SeriesGroups(label, reducer, query, limit);
-            filter.search(keys, (key, series, labels) -> groups.add(keys, key, series, labels));
-            return groups.reply(labels -> shown.of(labels, limit));
-        };
+        return keys -> run(keys, filter, query, new SeriesGroups(label, reducer, query, shown::of));
+    }
+
+    private static Reply run(KeyspaceView keys, LabelFilter filter, RangeQuery query, RangeRun.Output output) {
+        RangeRun run = new RangeRun(keys, query, output);
+        filter.search(keys, (key, series, _) -> run.select(key, series));
+        return run.reply();
     }
 
     private static Query eachSeries(LabelFilter filter, RangeQuery query, ShownLabels shown, boolean excludesEmpty) {
         Reply aggregators = SeriesGroups.metadata(
                 "aggregators",
                 query.aggregators().stream().map(Aggregator::lowerCase).toList());
-        return keys -> {
-            NamedRows rows = new NamedRows();
-            ReplyLimit limit = new ReplyLimit();
-            filter.search(keys, (key, series, labels) -> {
-                Reply.Array samples = query.reply(keys, series, limit);
+        return keys -> run(keys, filter, query, new SeriesRows(query) {
+            private final NamedRows rows = new NamedRows();
+
+            @Override
+            void add(Bytes key, SeriesValue series, Reply.Array samples) {
                 if (!excludesEmpty || !samples.items().isEmpty()) {
                     limit.addString(key);
-                    Reply names = Labels.reply(shown.of(labels, limit));
+                    Reply names = Labels.reply(shown.of(series.settings.labels().toMap(), limit));
                     rows.add(key, List.of(names, samples), List.of(names, aggregators, samples));
                 }
-            });
-            return rows.reply();
-        };
+            }
+
+            @Override
+            public Reply reply() {
+                return rows.reply();
+            }
+        });
     }
 }

@@ -6,12 +6,12 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
-import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ArgReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The range and the options that TS.RANGE and its relatives apply to each series. Immutable once parsed. */
@@ -26,6 +26,9 @@ final class RangeQuery {
 
     /** A bucket takes a few lookups. */
     private static final int BUCKET_WORK_UNITS = 8;
+
+    /** More rows than any query may produce, and few enough that sums of them do not overflow. */
+    private static final long ROWS_COUNTED_MAX = 1L << 32;
 
     private final Bytes fromWord;
     private final Bytes toWord;
@@ -155,10 +158,38 @@ final class RangeQuery {
         return aggregators;
     }
 
+    /** The rows that a series will yield if they are known without reading it, as with EMPTY; otherwise 0. */
+    long knownRows(SeriesValue series) {
+        Reader reader = readerOf(series, _ -> {});
+        Sample first = withEmpty ? reader.nearest(0, true) : null;
+        Sample last = withEmpty ? reader.nearest(Long.MAX_VALUE, false) : null;
+        if (first == null || last == null) {
+            return 0;
+        }
+        long low = Math.max(from, first.time());
+        long high = Math.min(to, last.time());
+        return low > high ? 0 : buckets().count(low, high, Math.min(count, ROWS_COUNTED_MAX));
+    }
+
+    /** About the most samples and buckets that the query visits in a series. */
+    long visitsAtMost(SeriesValue series) {
+        long samples = series.samples.countAtMost(from, to);
+        boolean stopsEarly = times == null && valueRange == null && count <= samples / Math.max(1, duration);
+        return knownRows(series) + (stopsEarly ? count * Math.max(1, duration) : samples);
+    }
+
+    private Buckets buckets() {
+        return new Buckets(duration, Objects.requireNonNullElse(alignment, 0L));
+    }
+
+    private Reader readerOf(SeriesValue series, LongConsumer work) {
+        return new Reader(work, series.samples, withLatest ? series.latest() : null);
+    }
+
     /** The rows of a series as a reply. */
-    Reply.Array reply(KeyspaceView keys, SeriesValue series, ReplyLimit limit) {
+    Reply.Array reply(LongConsumer work, SeriesValue series, ReplyLimit limit) {
         List<Reply> rows = new ArrayList<>();
-        run(keys, series, (time, values) -> {
+        run(work, series, (time, values) -> {
             limit.addItems(1 + values.length);
             Reply[] row = new Reply[1 + values.length];
             Arrays.setAll(row, i -> i == 0 ? Reply.Int.of(time) : new Reply.Real(values[i - 1]));
@@ -167,8 +198,8 @@ final class RangeQuery {
         return new Reply.Array(rows);
     }
 
-    void run(KeyspaceView keys, SeriesValue series, Rows rows) {
-        Reader reader = new Reader(keys, series.samples, withLatest ? series.latest() : null);
+    void run(LongConsumer work, SeriesValue series, Rows rows) {
+        Reader reader = readerOf(series, work);
         if (aggregators.isEmpty()) {
             long[] left = {count};
             reader.visit(from, to, upwards, (time, value) -> {
@@ -194,7 +225,7 @@ final class RangeQuery {
         if (first == null || last == null) {
             return;
         }
-        Buckets buckets = new Buckets(duration, Objects.requireNonNullElse(alignment, 0L));
+        Buckets buckets = buckets();
         long low = Math.max(from, first.time());
         long high = Math.min(to, last.time());
         long time = upwards ? low : high;
@@ -212,7 +243,7 @@ final class RangeQuery {
 
     /** Reads a bucket upwards in either direction of the query, so that both round alike. */
     private boolean addBucket(Reader reader, Buckets buckets, long inBucket, Rows rows) {
-        reader.keys.chargeWork(BUCKET_WORK_UNITS);
+        reader.work.accept(BUCKET_WORK_UNITS);
         long start = Math.max(from, buckets.first(inBucket));
         long last = Math.min(to, buckets.last(inBucket));
         Summary summary = new Summary();
@@ -245,13 +276,13 @@ final class RangeQuery {
 
     /** Reads the samples, followed by the one that LATEST adds, and charges for them. */
     private record Reader(
-            KeyspaceView keys, Samples samples, @Nullable Sample latest) {
+            LongConsumer work, Samples samples, @Nullable Sample latest) {
         void visit(long from, long to, boolean upwards, Samples.Visitor visitor) {
             Sample extra = latest != null && latest.time() >= from && latest.time() <= to ? latest : null;
             boolean[] continues = {upwards || extra == null || visitor.visit(extra.time(), extra.value())};
             if (continues[0]) {
                 samples.visit(from, to, upwards, (time, value) -> {
-                    keys.chargeWork(1);
+                    work.accept(1);
                     continues[0] = visitor.visit(time, value);
                     return continues[0];
                 });

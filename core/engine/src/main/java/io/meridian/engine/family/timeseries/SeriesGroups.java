@@ -5,7 +5,6 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
-import io.meridian.engine.keyspace.KeyspaceView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -13,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 
 /** GROUPBY and REDUCE: combines the rows of the series that have the same value of a label. */
-final class SeriesGroups {
+final class SeriesGroups implements RangeRun.Output {
     private static final Summary.Span NO_SPAN = new Summary.Span(0, 0, null, null);
 
     /** Merging a row looks it up in a tree. */
@@ -32,31 +32,48 @@ final class SeriesGroups {
     private final Bytes label;
     private final Aggregator reducer;
     private final RangeQuery query;
-    private final ReplyLimit limit;
+    private final BiFunction<Map<Bytes, Bytes>, ReplyLimit, Map<Bytes, Bytes>> shown;
+    private final ReplyLimit limit = new ReplyLimit();
     private final Map<Bytes, Group> groups = new TreeMap<>();
-    private int merged;
+    private long expected;
+    private long merged;
 
     private record Group(List<Bytes> sources, NavigableMap<Long, Summary> rows) {}
 
-    SeriesGroups(Bytes label, Aggregator reducer, RangeQuery query, ReplyLimit limit) {
+    /** @param shown chooses the labels to report */
+    SeriesGroups(
+            Bytes label,
+            Aggregator reducer,
+            RangeQuery query,
+            BiFunction<Map<Bytes, Bytes>, ReplyLimit, Map<Bytes, Bytes>> shown) {
         this.label = label;
         this.reducer = reducer;
         this.query = query;
-        this.limit = limit;
+        this.shown = shown;
+    }
+
+    @Override
+    public void expect(SeriesValue series, long rows) {
+        if (rows > 0 && series.settings.labels().toMap().containsKey(label)) {
+            Reply.checkItems(2 * rows);
+            expected += rows;
+            checkMerged(expected);
+        }
     }
 
     /** Adds a series to its group; one without the label belongs to none. */
-    void add(KeyspaceView keys, Bytes key, SeriesValue series, Map<Bytes, Bytes> labels) {
-        Bytes value = labels.get(label);
+    @Override
+    public void add(Bytes key, SeriesValue series, LongConsumer work) {
+        Bytes value = series.settings.labels().toMap().get(label);
         if (value == null) {
             return;
         }
         Group group = groups.computeIfAbsent(value, _ -> new Group(new ArrayList<>(), new TreeMap<>()));
         limit.addString(key);
         group.sources.add(key);
-        query.run(keys, series, (time, values) -> {
-            keys.chargeWork(ROW_WORK_UNITS);
-            countMerged();
+        query.run(work, series, (time, values) -> {
+            work.accept(ROW_WORK_UNITS);
+            checkMerged(++merged);
             Summary row = group.rows.computeIfAbsent(time, _ -> {
                 limit.addItems(2);
                 return new Summary();
@@ -65,15 +82,15 @@ final class SeriesGroups {
         });
     }
 
-    private void countMerged() {
-        if (++merged > MERGED_MAX) {
+    private static void checkMerged(long rows) {
+        if (rows > MERGED_MAX) {
             throw CommandException.limit("ERR TSDB: GROUPBY would merge more than " + MERGED_MAX
                     + " rows; use a shorter range or longer buckets");
         }
     }
 
-    /** @param shown chooses the labels to report */
-    Reply reply(UnaryOperator<Map<Bytes, Bytes>> shown) {
+    @Override
+    public Reply reply() {
         NamedRows rows = new NamedRows();
         groups.forEach((value, group) -> {
             Map<Bytes, Bytes> own = Collections.singletonMap(label, value);
@@ -83,9 +100,9 @@ final class SeriesGroups {
             Reply samples = samplesOf(group);
             rows.add(
                     joined(List.of(label, value), '='),
-                    List.of(Labels.reply(shown.apply(all)), samples),
+                    List.of(Labels.reply(shown.apply(all, limit)), samples),
                     List.of(
-                            Labels.reply(shown.apply(own)),
+                            Labels.reply(shown.apply(own, limit)),
                             metadata("reducers", List.of(reducer.lowerCase())),
                             metadata("sources", group.sources),
                             samples));

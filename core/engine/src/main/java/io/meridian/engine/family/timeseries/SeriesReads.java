@@ -61,7 +61,23 @@ public final class SeriesReads {
             query.parseOption(args, words);
         }
         query.validate();
-        return keys -> query.reply(keys, Arguments.existing(keys, key), new ReplyLimit());
+        return keys -> {
+            RangeRun run = new RangeRun(keys, query, new SeriesRows(query) {
+                private Reply only = Reply.EMPTY_ARRAY;
+
+                @Override
+                void add(Bytes name, SeriesValue series, Reply.Array samples) {
+                    only = samples;
+                }
+
+                @Override
+                public Reply reply() {
+                    return only;
+                }
+            });
+            run.select(key, Arguments.existing(keys, key));
+            return run.reply();
+        };
     }
 
     private static Query info(Args args) {
