@@ -334,6 +334,7 @@ final class ArchitectureTest {
                         "io.meridian.lua..",
                         "java.lang..",
                         "java.security",
+                        "java.text",
                         "java.time",
                         "java.util",
                         "java.util.function..",

@@ -3,7 +3,6 @@ package io.meridian.engine;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The error replies that several command families share. */
@@ -159,12 +158,12 @@ public final class Errors {
 
     /** The error for a wrong argument count. The name is as in the command table, with a bar before a subcommand. */
     public static Reply.Failure wrongArity(String name) {
-        return new Reply.Failure("ERR wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command");
+        return new Reply.Failure("ERR wrong number of arguments for '" + Casing.lower(name) + "' command");
     }
 
     /** The error for invalid arguments of a subcommand (networking.c, addReplySubcommandSyntaxError). */
     public static CommandException subcommandSyntax(Args args) {
-        String help = "'. Try " + args.textAt(0).toUpperCase(Locale.ROOT) + " HELP.";
+        String help = "'. Try " + Casing.upper(args.textAt(0)) + " HELP.";
         return new CommandException(
                 quoting("ERR unknown subcommand or wrong number of arguments for '", args.bytesAt(1), help));
     }
@@ -206,7 +205,7 @@ public final class Errors {
     }
 
     public static CommandException invalidExpire(String name) {
-        return new CommandException("ERR invalid expire time in '" + name.toLowerCase(Locale.ROOT) + "' command");
+        return new CommandException("ERR invalid expire time in '" + Casing.lower(name) + "' command");
     }
 
     /** Whether a group has refused a credential that the client's node still accepts. */

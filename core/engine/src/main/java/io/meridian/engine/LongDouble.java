@@ -4,7 +4,6 @@ package io.meridian.engine;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -62,8 +61,8 @@ public final class LongDouble {
         if (bytes.isEmpty() || bytes.length() >= TEXT_END) {
             return Optional.empty();
         }
-        String text = new String(bytes.array(), bytes.offset(), bytes.length(), StandardCharsets.ISO_8859_1)
-                .toLowerCase(Locale.ROOT);
+        String text =
+                Casing.lower(new String(bytes.array(), bytes.offset(), bytes.length(), StandardCharsets.ISO_8859_1));
         boolean negative = text.startsWith("-");
         String digits = negative || text.startsWith("+") ? text.substring(1) : text;
         if (digits.equals("inf") || digits.equals("infinity")) {

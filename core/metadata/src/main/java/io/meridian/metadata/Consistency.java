@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
-import java.util.Locale;
+import io.meridian.engine.Casing;
 import java.util.regex.Pattern;
 
 /**
@@ -47,7 +47,7 @@ public record Consistency(Level level, long stalenessMillis) {
 
     /** Parses a level, ignoring case. Throws IllegalArgumentException for an unknown one. */
     public static Consistency parse(String text) {
-        String lower = text.toLowerCase(Locale.ROOT);
+        String lower = Casing.lower(text);
         return switch (lower) {
             case "eventual" -> EVENTUAL;
             case "session" -> SESSION;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.engine.Casing;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +35,7 @@ public enum Survival {
 
     /** Parses what a database asks for; throws IllegalArgumentException for any other word. */
     public static Survival parse(String word) {
-        return switch (word.toLowerCase(Locale.ROOT)) {
+        return switch (Casing.lower(word)) {
             case "node" -> NODE;
             case "region" -> REGION;
             default -> throw new IllegalArgumentException("'survive' must be " + EXPECTED);

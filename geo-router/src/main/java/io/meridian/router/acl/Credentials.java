@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseIds;
@@ -28,7 +29,6 @@ import io.meridian.router.common.RouterErrors;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -554,7 +554,7 @@ public final class Credentials {
             Bytes rest = word.slice(1, word.length());
             if (word.at(0) == '>' || word.at(0) == '<') {
                 args.set(i, Bytes.of((word.at(0) == '>' ? "#" : "!") + AclUser.digestOf(rest)));
-            } else if (word.toString().toUpperCase(Locale.ROOT).startsWith(AclUser.LEVEL)) {
+            } else if (Casing.upper(word.toString()).startsWith(AclUser.LEVEL)) {
                 checkLevel(word);
             } else if (word.isWord("NOPASS") && !of.isOpen()) {
                 throw AclUser.refused(word, "clients of this database have to authenticate");

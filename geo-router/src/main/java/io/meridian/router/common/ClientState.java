@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.common;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.GroupKeys;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -318,7 +318,7 @@ public final class ClientState implements Session.Client {
         field(line, "omem", waiting.output());
         field(line, "tot-mem", memoryBytes());
         field(line, "events", waiting.output() > 0 ? "rw" : "r");
-        field(line, "cmd", command.isEmpty() ? "NULL" : command.toLowerCase(Locale.ROOT));
+        field(line, "cmd", command.isEmpty() ? "NULL" : Casing.lower(command));
         field(line, "user", user);
         field(line, "redir", tracking.redirect());
         field(line, "resp", protocol);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.diagnostics;
 
+import io.meridian.engine.Casing;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -32,6 +32,6 @@ public record ClientLine(Map<String, String> fields) {
     /** Whether a field by which people recognize a client contains this text, which must be in lower case. */
     boolean matches(String search) {
         return Stream.of("id", "addr", "name", "user", "lib-name", "cmd")
-                .anyMatch(name -> text(name).toLowerCase(Locale.ROOT).contains(search));
+                .anyMatch(name -> Casing.lower(text(name)).contains(search));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.diagnostics;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.command.CommandDiagnostics.SlowCommand;
 import io.meridian.engine.command.NodeClients;
@@ -14,7 +15,6 @@ import io.meridian.router.stats.Monitors;
 import io.meridian.router.stats.SlowLog;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -95,8 +95,8 @@ public final class NodeInspector {
 
     /** The oldest matching clients. */
     private InspectReply clients(int database, InspectRequest.Clients request) {
-        String search = request.getSearch().toLowerCase(Locale.ROOT);
-        boolean matchesAll = context.self().toLowerCase(Locale.ROOT).contains(search);
+        String search = Casing.lower(request.getSearch());
+        boolean matchesAll = Casing.lower(context.self()).contains(search);
         List<Session.Client> matches = clientsOf.apply(database).all().stream()
                 .map(Session::client)
                 .filter(client ->

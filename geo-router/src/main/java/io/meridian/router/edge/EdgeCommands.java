@@ -2,6 +2,7 @@
 package io.meridian.router.edge;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
@@ -23,7 +24,6 @@ import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.SessionParts;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +104,7 @@ public final class EdgeCommands {
                 throw new CommandException("ERR a cache link accepts only MERIDIAN EDGE commands");
             }
             requireAllowed();
-            String name = line.textAt(NAME).toUpperCase(Locale.ROOT);
+            String name = Casing.upper(line.textAt(NAME));
             return link == null ? offerToSession(name, line, sink) : offerToLink(link, name, line, sink);
         } catch (CommandException refused) {
             sink.reply(refused.reply());

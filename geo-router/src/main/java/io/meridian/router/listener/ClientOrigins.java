@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.listener;
 
+import io.meridian.engine.Casing;
 import io.meridian.router.common.ClientOrigin;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -63,6 +63,6 @@ public record ClientOrigins(Proxies proxies, Optional<String> domain) {
         boolean isBelow = dot > 0
                 && end - dot - 1 == domain.length()
                 && host.regionMatches(true, dot + 1, domain, 0, domain.length());
-        return isBelow ? Optional.of(host.substring(0, dot).toLowerCase(Locale.ROOT)) : Optional.empty();
+        return isBelow ? Optional.of(Casing.lower(host.substring(0, dot))) : Optional.empty();
     }
 }

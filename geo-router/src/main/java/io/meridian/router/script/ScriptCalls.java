@@ -3,6 +3,7 @@ package io.meridian.router.script;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Denial;
@@ -24,7 +25,6 @@ import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.Monitors;
 import io.meridian.router.tracking.ScriptReads;
 import io.meridian.router.tracking.TrackedKeys;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -121,9 +121,7 @@ public final class ScriptCalls {
         PendingScripts pending = cache.pending();
         boolean isPending = pending.mayHaveAny()
                 && (command.has(Flag.RUNS_COMMANDS)
-                        ? pending.has(
-                                clientState.databaseId(),
-                                Bytes.of(line.textAt(1).toLowerCase(Locale.ROOT)))
+                        ? pending.has(clientState.databaseId(), Bytes.of(Casing.lower(line.textAt(1))))
                         : pending.hasAny(clientState.databaseId()));
         if (isPending) {
             loop.schedule(backpressure::releaseIfAllAnswered, CACHING_MILLIS);

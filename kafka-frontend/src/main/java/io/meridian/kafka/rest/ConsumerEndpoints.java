@@ -2,6 +2,7 @@
 package io.meridian.kafka.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.meridian.engine.Casing;
 import io.meridian.engine.topic.group.ReadOffsets;
 import io.meridian.engine.topic.instance.ConsumerInstance;
 import io.meridian.engine.topic.instance.ConsumerInstance.Name;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -91,7 +91,7 @@ record ConsumerEndpoints(InstanceService instances) {
 
     private static Settings settingsOf(HttpHeaders headers) {
         OffsetReset reset =
-                switch (headers.get("kafka-auto-offset-reset", "latest").toLowerCase(Locale.ROOT)) {
+                switch (Casing.lower(headers.get("kafka-auto-offset-reset", "latest"))) {
                     case "earliest" -> OffsetReset.EARLIEST;
                     case "latest" -> OffsetReset.LATEST;
                     case "none" -> OffsetReset.NONE;
@@ -106,7 +106,7 @@ record ConsumerEndpoints(InstanceService instances) {
     }
 
     private static boolean flagOf(HttpHeaders headers, String name, boolean fallback) {
-        return switch (headers.get(name, Boolean.toString(fallback)).toLowerCase(Locale.ROOT)) {
+        return switch (Casing.lower(headers.get(name, Boolean.toString(fallback)))) {
             case "true" -> true;
             case "false" -> false;
             default -> throw HttpException.badRequest(name + " must be true or false");

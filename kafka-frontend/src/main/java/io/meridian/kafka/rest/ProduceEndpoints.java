@@ -3,6 +3,7 @@ package io.meridian.kafka.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
@@ -13,7 +14,6 @@ import io.meridian.kafka.produce.RecordProducer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -133,7 +133,7 @@ record ProduceEndpoints(RecordProducer producer) {
                         RestLogin.parameter(request.rawQuery(), RestLogin.PASSWORD_PARAMETER).stream())
                 .toList();
         List<BatchBuilder.Header> headers = request.headers().entries().stream()
-                .filter(header -> !isOfHttp(header.getKey().toLowerCase(Locale.ROOT))
+                .filter(header -> !isOfHttp(Casing.lower(header.getKey()))
                         && secrets.stream().noneMatch(header.getValue()::contains))
                 .map(header -> new BatchBuilder.Header(bytesOf(header.getKey()), bytesOf(header.getValue())))
                 .toList();

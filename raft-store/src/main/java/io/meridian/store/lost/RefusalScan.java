@@ -3,6 +3,7 @@ package io.meridian.store.lost;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.script.ScriptCommands;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -85,7 +85,7 @@ final class RefusalScan {
             return;
         }
         if (line.isWord(0, "EVALSHA")) {
-            Script script = new Script(write.database(), line.textAt(1).toLowerCase(Locale.ROOT));
+            Script script = new Script(write.database(), Casing.lower(line.textAt(1)));
             Integer text = refused.get(next) ? null : refusedTexts.remove(script);
             if (text != null) {
                 loads.set(text);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.peer;
 
+import io.meridian.engine.Casing;
 import java.net.InetAddress;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -44,8 +44,8 @@ final class PeerCertificate {
 
     /** A wildcard matches exactly the first label of a name (RFC 6125 §6.4.3). */
     private static boolean isHost(String name, String host) {
-        String wanted = host.toLowerCase(Locale.ROOT);
-        String pattern = name.toLowerCase(Locale.ROOT);
+        String wanted = Casing.lower(host);
+        String pattern = Casing.lower(name);
         int dot = wanted.indexOf('.');
         return pattern.equals(wanted) || (dot > 0 && pattern.equals("*" + wanted.substring(dot)));
     }

@@ -3,6 +3,7 @@ package io.meridian.rest.events;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.Reply;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestRequest;
@@ -10,7 +11,6 @@ import io.meridian.rest.parse.RequestParser;
 import io.meridian.router.RouterSession;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -62,7 +62,7 @@ public interface EventFeed {
         return switch (kind) {
             case "subscribe", "psubscribe", "ssubscribe" ->
                 Optional.of(new PushMessageFeed(
-                        Args.of(List.of(Bytes.of(kind.toUpperCase(Locale.ROOT)), name(path, slash + 1))), isBase64));
+                        Args.of(List.of(Bytes.of(Casing.upper(kind)), name(path, slash + 1))), isBase64));
             case "stream" ->
                 Optional.of(StreamEntryFeed.of(name(path, slash + 1), request, isBase64, connection, session));
             default -> Optional.empty();

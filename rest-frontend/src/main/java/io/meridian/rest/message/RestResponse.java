@@ -2,11 +2,11 @@
 package io.meridian.rest.message;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.http.Response;
 import io.meridian.router.consistency.LastRead;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ public record RestResponse(
     /** Converts the response of a route; of a streamed response, only the head. */
     public static RestResponse of(Response response) {
         Map<String, String> headers = new LinkedHashMap<>();
-        response.headers().forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
+        response.headers().forEach((name, value) -> headers.put(Casing.lower(name), value));
         return new RestResponse(
                 response.status(),
                 response.contentType(),

@@ -3,6 +3,7 @@ package io.meridian.rest.signature;
 
 import static io.meridian.rest.signature.SignatureVerifier.invalid;
 
+import io.meridian.engine.Casing;
 import io.meridian.http.RequestTarget;
 import io.meridian.rest.message.RestException;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -12,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -160,7 +160,7 @@ final class MessageSignature {
     /** In lower case and without the default port (RFC 9421 §2.2.3). Over HTTP/2, :authority arrives as Host. */
     private static String authority(HttpHeaders headers, boolean isTls) throws RestException {
         List<String> hosts = headers.getAll(HttpHeaderNames.HOST).stream()
-                .map(host -> host.toLowerCase(Locale.ROOT))
+                .map(Casing::lower)
                 .distinct()
                 .toList();
         if (hosts.size() != 1) {

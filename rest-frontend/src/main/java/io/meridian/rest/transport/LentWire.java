@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest.transport;
 
+import io.meridian.engine.Casing;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.netty.buffer.ByteBuf;
@@ -9,7 +10,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 
 /** Writes one response to an HTTP/1.1 connection that another port has lent. Confined to the event loop. */
@@ -26,7 +26,7 @@ public final class LentWire implements ResponseWire {
      * @param giveBack runs once the response is sent, if the connection stays open
      */
     public LentWire(Map<String, String> headers, Runnable giveBack) {
-        headers.forEach((name, value) -> this.headers.put(name.toLowerCase(Locale.ROOT), value));
+        headers.forEach((name, value) -> this.headers.put(Casing.lower(name), value));
         this.giveBack = giveBack;
     }
 

@@ -2,6 +2,7 @@
 package io.meridian.server.embedding;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
 import io.meridian.index.document.EmbeddingModel;
@@ -11,7 +12,6 @@ import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +67,7 @@ public final class RemoteEmbeddings implements Embeddings, AutoCloseable {
 
     /** Upstash's spelling, such as BGE_M3, also finds the model bge-m3. */
     private Map.Entry<String, EmbeddingSettings.Model> modelNamed(String given) {
-        String name = given.toLowerCase(Locale.ROOT).replace('_', '-');
+        String name = Casing.lower(given).replace('_', '-');
         String offered = String.join(", ", settings.models().keySet());
         return settings.models().entrySet().stream()
                 .filter(model -> model.getKey().equals(given) || model.getKey().equals(name))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.info;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.RedisVersion;
 import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Session;
@@ -11,7 +12,6 @@ import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ final class NodeReport {
             Function<Caller, List<String>> lines,
             Function<Caller, List<String>> tenantLines) {
         boolean isAmong(Set<String> wanted) {
-            return wanted.contains(name.toLowerCase(Locale.ROOT))
+            return wanted.contains(Casing.lower(name))
                     || wanted.stream().anyMatch(ALL_WORDS::contains)
                     || (isDefault && (wanted.isEmpty() || wanted.contains("default")));
         }

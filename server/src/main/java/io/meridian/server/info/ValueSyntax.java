@@ -2,11 +2,11 @@
 package io.meridian.server.info;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.Numbers;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -30,7 +30,7 @@ interface ValueSyntax {
 
     static ValueSyntax yesOrNo() {
         return (text, _) -> {
-            String lower = text.toLowerCase(Locale.ROOT);
+            String lower = Casing.lower(text);
             if (!lower.equals("yes") && !lower.equals("no")) {
                 throw new IllegalArgumentException("argument must be 'yes' or 'no'");
             }
@@ -170,7 +170,7 @@ interface ValueSyntax {
                 throw new IllegalArgumentException("argument must be a memory value");
             }
             long unit =
-                    switch (size.group(2).toLowerCase(Locale.ROOT)) {
+                    switch (Casing.lower(size.group(2))) {
                         case "k" -> 1_000;
                         case "kb" -> 1L << 10;
                         case "m" -> 1_000_000;
@@ -184,7 +184,7 @@ interface ValueSyntax {
 
         private static void readOutputLimits(String[] words, Map<String, String> limits) {
             for (int i = 0; i < words.length; i += 4) {
-                String kind = words[i].toLowerCase(Locale.ROOT).replace("replica", "slave");
+                String kind = Casing.lower(words[i]).replace("replica", "slave");
                 if (!List.of("normal", "slave", "pubsub").contains(kind)) {
                     throw new IllegalArgumentException("Invalid client class specified in buffer limit configuration.");
                 }

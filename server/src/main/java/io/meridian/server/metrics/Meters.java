@@ -2,10 +2,10 @@
 package io.meridian.server.metrics;
 
 import io.meridian.control.common.MetricRegistry;
+import io.meridian.engine.Casing;
 import io.meridian.store.common.ReplicaStatus;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -124,7 +124,7 @@ public final class Meters implements MetricRegistry, AutoCloseable {
      * commands.
      */
     public void command(String name, LongSupplier calls, LongSupplier micros) {
-        String command = name.toLowerCase(Locale.ROOT);
+        String command = Casing.lower(name);
         if (commands.add(command) && commands.size() > COMMANDS_MAX) {
             throw new IllegalStateException("command " + command + " exceeds the limit on command metrics");
         }

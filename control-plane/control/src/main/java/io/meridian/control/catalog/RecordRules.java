@@ -4,6 +4,7 @@ package io.meridian.control.catalog;
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Names;
@@ -16,7 +17,6 @@ import io.meridian.proto.PlacementRecord;
 import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,7 +42,7 @@ final class RecordRules {
         String plain =
                 MARKS.matcher(Normalizer.normalize(label, Normalizer.Form.NFKD)).replaceAll("");
         String words = OTHER_THAN_ALPHANUMERIC
-                .matcher(plain.toLowerCase(Locale.ROOT))
+                .matcher(Casing.lower(plain))
                 .replaceAll(" ")
                 .strip();
         String slug = words.substring(0, Math.min(words.length(), SLUG_CHARS_MAX))

@@ -2,6 +2,7 @@
 package io.meridian.control.migration;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.family.stream.ReplicatedStreamCommands;
 import io.meridian.engine.keyspace.GroupKeys;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -111,7 +111,7 @@ final class ReplicationStream {
     }
 
     private void handle(List<Bytes> args) {
-        switch (args.getFirst().toString().toUpperCase(Locale.ROOT)) {
+        switch (Casing.upper(args.getFirst().toString())) {
             case "PING" -> {}
             case "MULTI" -> isInTransaction = true;
             case "EXEC" -> isInTransaction = false;

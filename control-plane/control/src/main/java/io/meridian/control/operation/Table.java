@@ -2,12 +2,12 @@
 package io.meridian.control.operation;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.meridian.engine.Casing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** A result table that renders as aligned text or as JSON. Not thread-safe. */
@@ -50,7 +50,7 @@ public final class Table {
     /** A header line, then one line per row. */
     public String text() {
         List<List<String>> lines = new ArrayList<>();
-        lines.add(columns.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
+        lines.add(columns.stream().map(Casing::upper).toList());
         rows.forEach(row -> lines.add(row.stream().map(Table::textOf).toList()));
         int[] widths = new int[columns.size()];
         for (List<String> line : lines) {

@@ -4,6 +4,7 @@ package io.meridian.management.account;
 import io.meridian.control.operation.Operator;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
+import io.meridian.engine.Casing;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.audit.AuditAction;
@@ -22,7 +23,6 @@ import io.meridian.management.identity.Teams;
 import io.meridian.proto.InvitationRecord;
 import io.meridian.proto.TeamRecord;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +111,7 @@ public record Directory(
 
     /** Deletes a member's invitation to its team, which would otherwise undo a later removal. */
     void dropInvitation(RecordBatch batch, String team, String account) {
-        invitations.read(batch, accounts.displayName(account).toLowerCase(Locale.ROOT)).stream()
+        invitations.read(batch, Casing.lower(accounts.displayName(account))).stream()
                 .filter(invitation -> invitation.getTeam().equals(team))
                 .forEach(invitation -> Invitations.delete(batch, invitation));
     }

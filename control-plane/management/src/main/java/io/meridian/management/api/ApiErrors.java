@@ -2,10 +2,10 @@
 package io.meridian.management.api;
 
 import io.meridian.control.common.ControlException;
+import io.meridian.engine.Casing;
 import io.meridian.http.HttpException;
 import io.meridian.management.identity.Account;
 import io.meridian.metadata.Names;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -76,7 +76,7 @@ public final class ApiErrors {
         if (!Account.EMAIL.matcher(text).matches()) {
             throw invalid("'" + field + "' must be an e-mail address in ASCII");
         }
-        return text.toLowerCase(Locale.ROOT);
+        return Casing.lower(text);
     }
 
     /** Returns a name that a user has chosen, unless it is unfit for display. */

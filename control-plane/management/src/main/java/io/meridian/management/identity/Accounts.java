@@ -2,12 +2,12 @@
 package io.meridian.management.identity;
 
 import io.meridian.control.records.RecordStore;
+import io.meridian.engine.Casing;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.AccountRecord;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,7 +23,7 @@ public final class Accounts {
         for (Account account : configured) {
             byName.put(account.name(), account);
             account.key().ifPresent(key -> byKey.put(key, account));
-            account.email().ifPresent(email -> byEmail.put(email.toLowerCase(Locale.ROOT), account));
+            account.email().ifPresent(email -> byEmail.put(Casing.lower(email), account));
         }
     }
 
@@ -53,7 +53,7 @@ public final class Accounts {
 
     /** Like {@link #find}, without that search. */
     Optional<Account> findQuickly(String name) {
-        return Optional.ofNullable(byName.getOrDefault(name, byEmail.get(name.toLowerCase(Locale.ROOT))))
+        return Optional.ofNullable(byName.getOrDefault(name, byEmail.get(Casing.lower(name))))
                 .or(() -> stored.find(name)
                         .filter(account -> !account.getDisabled())
                         .map(Account::of));

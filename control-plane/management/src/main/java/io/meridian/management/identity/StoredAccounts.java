@@ -4,9 +4,9 @@ package io.meridian.management.identity;
 import com.google.protobuf.ByteString;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
+import io.meridian.engine.Casing;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.AccountRecord;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -31,7 +31,7 @@ public final class StoredAccounts {
      * @param identity makes it unique
      */
     public static String nameFor(String email, String identity) {
-        String label = email.toLowerCase(Locale.ROOT).replaceFirst("@.*", "").replaceAll("[^a-z0-9]", "");
+        String label = Casing.lower(email).replaceFirst("@.*", "").replaceAll("[^a-z0-9]", "");
         return (label.isEmpty() ? "user" : label.substring(0, Math.min(label.length(), LABEL_CHARS_MAX))) + "_"
                 + AccessToken.of(identity).sha256().substring(0, DIGEST_CHARS);
     }

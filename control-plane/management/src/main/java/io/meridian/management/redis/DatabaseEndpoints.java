@@ -2,6 +2,7 @@
 package io.meridian.management.redis;
 
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.engine.Casing;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
@@ -15,7 +16,6 @@ import io.meridian.proto.DatabaseRecord;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.AbstractList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -240,13 +240,13 @@ public final class DatabaseEndpoints {
     }
 
     private List<RedisDatabase> list(ApiCall call) {
-        String search = call.query("search").orElse("").toLowerCase(Locale.ROOT);
+        String search = Casing.lower(call.query("search").orElse(""));
         Optional<String> owner = call.query("owner");
         boolean showsSecrets = showsSecrets(call, false);
         List<DatabaseRecord> matches = lookup.visibleTo(call).stream()
                 .filter(record -> owner.map(record.getOwner()::equals).orElse(true))
                 .filter(record -> Stream.of(record.getLabel(), record.getName(), record.getUuid())
-                        .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(search)))
+                        .anyMatch(text -> Casing.lower(text).contains(search)))
                 .toList();
         call.responseHeader("X-Total-Count", Integer.toString(matches.size()));
         List<DatabaseRecord> page = matches.stream()

@@ -42,6 +42,7 @@ import com.nimbusds.openid.connect.sdk.op.OIDCProviderConfigurationRequest;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
+import io.meridian.engine.Casing;
 import io.meridian.http.HttpException;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.identity.Account;
@@ -52,7 +53,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -232,7 +232,7 @@ final class Provider {
         return "true".equals(String.valueOf(claims.getClaim("email_verified")))
                         && claims.getClaim("email") instanceof String email
                         && Account.EMAIL.matcher(email).matches()
-                ? email.toLowerCase(Locale.ROOT)
+                ? Casing.lower(email)
                 : "";
     }
 

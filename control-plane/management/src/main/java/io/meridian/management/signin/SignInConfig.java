@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.signin;
 
+import io.meridian.engine.Casing;
 import io.meridian.management.identity.TeamRole;
 import io.meridian.metadata.AccessToken;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -66,7 +66,7 @@ public record SignInConfig(
         String domain = email.substring(email.lastIndexOf('@') + 1);
         return !domains.contains(domain)
                 || hostedDomain
-                        .map(hosted -> domains.contains(hosted.toLowerCase(Locale.ROOT)))
+                        .map(hosted -> domains.contains(Casing.lower(hosted)))
                         .orElse(!GOOGLE.equalsIgnoreCase(issuer.getHost()) || GMAIL.contains(domain));
     }
 

@@ -4,6 +4,7 @@ package io.meridian.engine.acl;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
@@ -12,7 +13,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -182,13 +182,13 @@ public record AclUser(
     }
 
     private AclUser with(Bytes rule) {
-        String word = rule.toString().toUpperCase(Locale.ROOT);
+        String word = Casing.upper(rule.toString());
         AclUser named = named(word);
         if (named != null) {
             return named;
         }
         if (word.startsWith(LEVEL)) {
-            String other = word.substring(LEVEL.length()).toLowerCase(Locale.ROOT);
+            String other = Casing.lower(word.substring(LEVEL.length()));
             return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, scramKeys, other, selectors, createdIndex);
         }
         if (rule.isEmpty()) {
@@ -330,7 +330,7 @@ public record AclUser(
         }
         flags.add(skipsSanitizing ? "skip-sanitize-payload" : "sanitize-payload");
         if (!level.isEmpty()) {
-            flags.add(LEVEL.toLowerCase(Locale.ROOT) + level);
+            flags.add(Casing.lower(LEVEL) + level);
         }
         return flags;
     }

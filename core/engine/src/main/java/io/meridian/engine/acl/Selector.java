@@ -4,12 +4,12 @@ package io.meridian.engine.acl;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Glob;
 import io.meridian.engine.acl.KeyRules.Pattern;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,7 @@ public record Selector(CommandRules commands, KeyRules keys, ChannelRules channe
 
     /** This selector with one of ACL SETUSER's rules applied. */
     Selector with(Bytes rule) {
-        Selector named = named(rule.toString().toUpperCase(Locale.ROOT));
+        Selector named = named(Casing.upper(rule.toString()));
         if (named != null) {
             return named;
         }
@@ -32,7 +32,7 @@ public record Selector(CommandRules commands, KeyRules keys, ChannelRules channe
         }
         Bytes rest = rule.slice(1, rule.length());
         return switch (rule.at(0)) {
-            case '+', '-' -> of(commands.with(rule.toString().toLowerCase(Locale.ROOT)));
+            case '+', '-' -> of(commands.with(Casing.lower(rule.toString())));
             case '~' -> of(keys.with(new Pattern(glob(rest), true, true)));
             case '&' -> of(channels.with(glob(rest)));
             case '%' -> of(keys.with(limited(rest)));

@@ -3,6 +3,7 @@ package io.meridian.engine.command;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
@@ -20,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -256,7 +256,7 @@ public final class CommandTable {
 
     /** The error for an unknown subcommand. */
     public static CommandException unknownSubcommand(Args args) {
-        String container = args.textAt(0).toUpperCase(Locale.ROOT);
+        String container = Casing.upper(args.textAt(0));
         return new CommandException(Errors.quoting(
                 "ERR unknown subcommand '",
                 start(args.bytesAt(1), QUOTED_BYTES_MAX),

@@ -3,6 +3,7 @@ package io.meridian.engine.command;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Glob;
@@ -54,9 +55,7 @@ public final class Permissions {
                 return true;
             }
             Set<String> allowed = firstArguments.get(spec.id());
-            return allowed != null
-                    && args.count() > 1
-                    && allowed.contains(args.textAt(1).toLowerCase(Locale.ROOT));
+            return allowed != null && args.count() > 1 && allowed.contains(Casing.lower(args.textAt(1)));
         }
 
         CompiledSelector withoutFirstArguments() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.eviction;
 
+import io.meridian.engine.Casing;
 import java.util.Locale;
 
 /** Which keys are evicted when memory is full: Redis' {@code maxmemory-policy}. */
@@ -57,6 +58,6 @@ public enum EvictionPolicy {
      * @throws IllegalArgumentException if there is no such policy
      */
     public static EvictionPolicy of(String name) {
-        return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+        return valueOf(Casing.upper(name).replace('-', '_'));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.notify;
 
+import io.meridian.engine.Casing;
 import java.util.Locale;
 
 /**
@@ -167,7 +168,7 @@ public enum KeyEvent {
 
     /** The event named after a command, as most are; {@link #NONE} if there is none. */
     public static KeyEvent forCommand(String command) {
-        String text = command.toLowerCase(Locale.ROOT).replace('|', '-');
+        String text = Casing.lower(command).replace('|', '-');
         for (KeyEvent event : values()) {
             if (event.text.equals(text)) {
                 return event;

@@ -3,6 +3,7 @@ package io.meridian.index.upstash;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.upstashsearch.SearchCommands;
 import io.meridian.engine.family.upstashsearch.SearchSchema;
@@ -76,7 +77,7 @@ public final class UpstashModel implements IndexModel {
     }
 
     private Reply answer(Args line, Snapshot snapshot, Meanings meanings) throws IOException {
-        return switch (line.textAt(0).toUpperCase(Locale.ROOT)) {
+        return switch (Casing.upper(line.textAt(0))) {
             case "SEARCH.QUERY" -> query(line, snapshot, meanings);
             case "SEARCH.COUNT" ->
                 Reply.Int.of(snapshot.count(retrieval(line, snapshot, meanings).union()));

@@ -2,9 +2,9 @@
 package io.meridian.rest.vector.text;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.Xxh3;
 import io.meridian.engine.family.vector.SparseVectors;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -70,7 +70,7 @@ public final class Bm25 {
     }
 
     private static void count(String word, Map<Integer, Float> counts) {
-        String lower = word.toLowerCase(Locale.ROOT);
+        String lower = Casing.lower(word);
         if (!lower.isEmpty() && !STOP_WORDS.contains(lower)) {
             String stem = lower.length() > STEMMED_CHARS_MAX ? lower : PorterStemmer.stem(lower);
             counts.merge((int) Xxh3.hash(Bytes.of(stem)) & Integer.MAX_VALUE, 1f, Float::sum);

@@ -2,12 +2,12 @@
 package io.meridian.edge.rest;
 
 import io.meridian.edge.common.EdgeSettings;
+import io.meridian.engine.Casing;
 import io.meridian.rest.message.RestRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,7 +30,7 @@ record CacheControl(boolean isNoCache, long maxAgeMillis) {
         long maxAgeMillis = DEFAULT.maxAgeMillis();
         for (String part :
                 String.join(",", headers.getAll(HttpHeaderNames.CACHE_CONTROL)).split(",", -1)) {
-            String directive = part.strip().toLowerCase(Locale.ROOT);
+            String directive = Casing.lower(part.strip());
             isNoCache |= directive.equals("no-cache") || directive.equals("no-store");
             Matcher maxAge = MAX_AGE.matcher(directive);
             if (maxAge.matches()) {

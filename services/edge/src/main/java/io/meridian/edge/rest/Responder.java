@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.rest;
 
+import io.meridian.engine.Casing;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.rest.transport.ResponseWire;
@@ -16,7 +17,6 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 
 /** Writes the response to one request: the edge's own, or an origin's as it arrives. Confined to the event loop. */
 final class Responder implements CachedReads.Recipient {
@@ -122,7 +122,7 @@ final class Responder implements CachedReads.Recipient {
 
     private static DefaultHttp2HeadersFrame http2Head(HttpResponseStatus status, HttpHeaders headers) {
         Http2Headers head = new DefaultHttp2Headers(false).status(status.codeAsText());
-        headers.forEach(header -> head.add(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
+        headers.forEach(header -> head.add(Casing.lower(header.getKey()), header.getValue()));
         return new DefaultHttp2HeadersFrame(head, false);
     }
 

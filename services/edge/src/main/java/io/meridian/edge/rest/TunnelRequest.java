@@ -2,6 +2,7 @@
 package io.meridian.edge.rest;
 
 import io.meridian.edge.link.Position;
+import io.meridian.engine.Casing;
 import io.meridian.rest.message.EdgeHeaders;
 import io.meridian.router.listener.ClientPort;
 import io.netty.buffer.ByteBuf;
@@ -13,7 +14,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -85,7 +85,7 @@ final class TunnelRequest {
         head.append(" HTTP/1.1").append(LINE_END);
         appendField(head, "host", headers.get(HttpHeaderNames.HOST, ""));
         for (Map.Entry<String, String> header : headers) {
-            String name = header.getKey().toLowerCase(Locale.ROOT);
+            String name = Casing.lower(header.getKey());
             if (!DROPPED.contains(name) && DROPPED_PREFIXES.stream().noneMatch(name::startsWith)) {
                 appendField(head, header.getKey(), header.getValue());
             }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.meridian.engine.Casing;
 import io.meridian.rest.events.EventStream;
 import io.meridian.rest.message.RestResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -12,7 +13,6 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -54,8 +54,7 @@ public enum Envelope {
 
     /** The envelope for a single result: an event only if the client accepts events and no JSON. */
     public static Envelope acceptedBy(HttpHeaders headers) {
-        String accepted =
-                String.join(",", headers.getAll(HttpHeaderNames.ACCEPT)).toLowerCase(Locale.ROOT);
+        String accepted = Casing.lower(String.join(",", headers.getAll(HttpHeaderNames.ACCEPT)));
         if (!accepted.contains("json")) {
             return accepted.contains(EventStream.TYPE) ? LAST_EVENT : JSON;
         }

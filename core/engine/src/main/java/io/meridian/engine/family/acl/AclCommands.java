@@ -16,6 +16,7 @@ import static io.meridian.engine.command.KeySpec.NONE;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
@@ -148,7 +149,7 @@ public final class AclCommands {
             return name.startsWith("@")
                     ? name.equalsIgnoreCase("@all")
                             || AclCategory.named(name.substring(1)).isPresent()
-                    : table.get().named(name).isPresent() || isRedisCommand.test(name.toUpperCase(Locale.ROOT));
+                    : table.get().named(name).isPresent() || isRedisCommand.test(Casing.upper(name));
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.meridian.engine.family.array;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.LongDouble;
@@ -14,7 +15,6 @@ import io.meridian.engine.value.Value;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ record Aggregation(KeyspaceView keys, ArrayValue array, IndexRange range) {
         Bytes key = args.bytesAt(1);
         IndexRange range = IndexRange.parse(args, 2);
         Function<Aggregation, Reply> operation =
-                switch (args.textAt(4).toUpperCase(Locale.ROOT)) {
+                switch (Casing.upper(args.textAt(4))) {
                     case "SUM" -> Aggregation::sum;
                     case "MIN" -> all -> all.extreme(false);
                     case "MAX" -> all -> all.extreme(true);

@@ -3,13 +3,13 @@ package io.meridian.engine.family.connection;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.NodeClients;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.option.ArgReader;
-import java.util.Locale;
 import java.util.function.Predicate;
 
 /** The filters of CLIENT KILL, which select the connections to close. */
@@ -130,7 +130,7 @@ final class ClientFilter {
         PUBSUB;
 
         static Kind of(Bytes name) {
-            return switch (name.toString().toUpperCase(Locale.ROOT)) {
+            return switch (Casing.upper(name.toString())) {
                 case "NORMAL" -> NORMAL;
                 case "MASTER" -> MASTER;
                 case "REPLICA", "SLAVE" -> REPLICA;

@@ -12,6 +12,7 @@ import static io.meridian.engine.command.KeySpec.NONE;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
@@ -164,7 +165,7 @@ public final class KeyspaceCommands {
     private static boolean hasType(KeyspaceView keys, ValueType actual, Optional<Bytes> type) {
         return type.isEmpty()
                 || type.get().isWord(actual.name().toUpperCase(Locale.ROOT))
-                || type.get().isWord(scannedType(keys, actual).toUpperCase(Locale.ROOT));
+                || type.get().isWord(Casing.upper(scannedType(keys, actual)));
     }
 
     private static Mutation flushdb(Args args) {

@@ -2,12 +2,12 @@
 package io.meridian.engine.family.script;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,7 +44,7 @@ record LibraryHeader(Bytes name) {
         }
         String name = null;
         for (String word : words.subList(next, words.size())) {
-            if (!word.toLowerCase(Locale.ROOT).startsWith(NAME)) {
+            if (!Casing.lower(word).startsWith(NAME)) {
                 throw new CommandException(Errors.quoting("ERR Invalid metadata value given: ", Bytes.of(word), ""));
             }
             if (name != null) {

@@ -2,11 +2,11 @@
 package io.meridian.engine.family.script;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.script.FunctionLibraries;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Determines whether a script or function has the {@code no-writes} flag, without running it. */
@@ -25,7 +25,7 @@ public final class NoWritesCalls {
     /** Checks the SHA-1 of an EVALSHA or the name of an FCALL; false if it is unknown. */
     public static boolean isSetFor(KeyspaceView view, Bytes name) {
         Stream<Boolean> scripts = name.length() == Script.DIGEST_LENGTH
-                ? view.scripts().find(Bytes.of(name.toString().toLowerCase(Locale.ROOT))).stream()
+                ? view.scripts().find(Bytes.of(Casing.lower(name.toString()))).stream()
                         .map(NoWritesCalls::isSetInSource)
                 : Stream.empty();
         Stream<Boolean> functions = view.scripts().libraries().owner(name).stream()

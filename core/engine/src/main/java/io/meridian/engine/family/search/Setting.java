@@ -2,12 +2,12 @@
 package io.meridian.engine.family.search;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.index.IndexCatalog;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import java.util.List;
-import java.util.Locale;
 
 /** The options of FT.CONFIG, which each database has for itself. Their names are a stored format. */
 enum Setting {
@@ -54,6 +54,6 @@ enum Setting {
         if (!value.isWord("RETURN") && !value.isWord("FAIL")) {
             throw in.bad("Expected RETURN or FAIL");
         }
-        return value.toString().toLowerCase(Locale.ROOT);
+        return Casing.lower(value.toString());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.server;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.Reply;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -55,8 +56,7 @@ record Argument(
     }
 
     static Argument pureToken(String token) {
-        return value(token.toLowerCase(Locale.ROOT), Type.PURE_TOKEN, NO_KEY_SPEC)
-                .withToken(token);
+        return value(Casing.lower(token), Type.PURE_TOKEN, NO_KEY_SPEC).withToken(token);
     }
 
     static Argument group(String name, Type type, List<Argument> arguments) {

@@ -16,6 +16,7 @@ import static io.meridian.engine.command.Flag.STALE;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
@@ -36,7 +37,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -93,7 +93,7 @@ public final class ServerCommands {
     private static Exchange info(Args args) {
         Set<String> wanted = new LinkedHashSet<>();
         for (int i = 1; i < args.count(); i++) {
-            wanted.add(args.textAt(i).toLowerCase(Locale.ROOT));
+            wanted.add(Casing.lower(args.textAt(i)));
         }
         if (!wanted.isEmpty() && Collections.disjoint(wanted, SECTIONS_WITH_SIZES)) {
             return session -> infoText(session.host().info(session, wanted, null));
@@ -193,7 +193,7 @@ public final class ServerCommands {
             Map<String, String> known = session.host().settings(session);
             Map<String, String> changes = new LinkedHashMap<>();
             for (int i = 0; i < pairs.size(); i += 2) {
-                String name = pairs.get(i).toString().toLowerCase(Locale.ROOT);
+                String name = Casing.lower(pairs.get(i).toString());
                 if (!known.containsKey(name)) {
                     return new Reply.Failure(Errors.quoting(
                             "ERR Unknown option or number of arguments for CONFIG SET - '", pairs.get(i), "'"));

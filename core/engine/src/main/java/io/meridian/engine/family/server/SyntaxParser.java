@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.server;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.family.server.Argument.Flag;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
@@ -61,7 +61,7 @@ final class SyntaxParser {
             return Argument.pureToken(token);
         }
         Argument argument = valueOrGroup().withToken(token);
-        Argument named = argument.isGroup() ? argument.withName(token.toLowerCase(Locale.ROOT)) : argument;
+        Argument named = argument.isGroup() ? argument.withName(Casing.lower(token)) : argument;
         return take("...") ? named.with(Flag.MULTIPLE) : named;
     }
 

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.string;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.Xxh3;
@@ -10,7 +11,6 @@ import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.HexFormat;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +69,7 @@ record StringCondition(Kind kind, Bytes operand) {
         if (operand.length() != DIGEST_CHARACTERS) {
             throw new CommandException(NO_DIGEST);
         }
-        return operand.isWord(digest(keys, string).toUpperCase(Locale.ROOT)) == kind.wantsEqual;
+        return operand.isWord(Casing.upper(digest(keys, string))) == kind.wantsEqual;
     }
 
     /** The digest that DIGEST returns: 16 lower-case hexadecimal digits. */

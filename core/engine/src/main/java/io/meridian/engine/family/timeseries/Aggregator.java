@@ -2,7 +2,7 @@
 package io.meridian.engine.family.timeseries;
 
 import io.meridian.engine.Bytes;
-import java.util.Locale;
+import io.meridian.engine.Casing;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -40,7 +40,7 @@ enum Aggregator {
     }
 
     Bytes lowerCase() {
-        return Bytes.of(text.toLowerCase(Locale.ROOT));
+        return Bytes.of(Casing.lower(text));
     }
 
     /** Whether it can combine several series, whose samples have no order. */

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.upstashsearch;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
@@ -10,7 +11,6 @@ import io.meridian.engine.index.IndexDefinition.Source;
 import io.meridian.engine.option.ArgReader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -146,7 +146,7 @@ record Creation(SearchIndexValue index, boolean mayExist) {
         String word = reader.next().toString();
         String following = reader.next().toString();
         reader.skip(-2);
-        return !word.equals(word.toUpperCase(Locale.ROOT))
+        return !word.equals(Casing.upper(word))
                 && Stream.of(SearchSchema.Type.values())
                         .anyMatch(type -> type.name().equals(following));
     }

@@ -3,6 +3,7 @@ package io.meridian.engine.family.zset;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
@@ -21,7 +22,6 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -100,7 +100,7 @@ final class SortedSetOperation {
 
     private static Reply.Failure noKeys(Args args) {
         return new Reply.Failure(
-                "ERR at least 1 input key is needed for '" + args.textAt(0).toLowerCase(Locale.ROOT) + "' command");
+                "ERR at least 1 input key is needed for '" + Casing.lower(args.textAt(0)) + "' command");
     }
 
     /** The options after the keys. */

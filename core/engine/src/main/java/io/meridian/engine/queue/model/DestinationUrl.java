@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.model;
 
+import io.meridian.engine.Casing;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -62,7 +62,7 @@ public record DestinationUrl(boolean isTls, String host, int port, String reques
         String written = url.substring(start, end);
         require(written.indexOf('@') < 0, "it contains credentials; forward an Authorization header instead");
         require(written.chars().allMatch(c -> c < 0x80), "the host is not ASCII; use its Punycode form");
-        String authority = written.toLowerCase(Locale.ROOT);
+        String authority = Casing.lower(written);
         boolean isBracketed = authority.startsWith("[");
         int hostEnd = isBracketed ? authority.indexOf(']') + 1 : (authority + ":").indexOf(':');
         require(hostEnd > 0, "it has no valid host");
@@ -79,7 +79,7 @@ public record DestinationUrl(boolean isTls, String host, int port, String reques
     /** {@link String#regionMatches} would also accept letters outside ASCII that fold to these. */
     private static boolean startsWith(String url, String scheme) {
         return url.length() >= scheme.length()
-                && url.substring(0, scheme.length()).toLowerCase(Locale.ROOT).equals(scheme);
+                && Casing.lower(url.substring(0, scheme.length())).equals(scheme);
     }
 
     private static boolean isForbidden(int codePoint) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.model;
 
-import java.util.Locale;
+import io.meridian.engine.Casing;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +24,7 @@ public record FlowControl(String key, int parallelism, int rate, long periodMill
         for (String setting : value.split(",", SETTINGS)) {
             int equals = setting.indexOf('=');
             String given = setting.substring(equals + 1).trim();
-            switch (setting.substring(0, Math.max(0, equals)).trim().toLowerCase(Locale.ROOT)) {
+            switch (Casing.lower(setting.substring(0, Math.max(0, equals)).trim())) {
                 case "parallelism" -> parallelism = Names.countOf("flow control parallelism", given);
                 case "rate" -> rate = Names.countOf("flow control rate", given);
                 case "period" -> periodMillis = Durations.millisOrSecondsOf("flow control period", given);

@@ -2,11 +2,11 @@
 package io.meridian.engine.queue.model;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -44,7 +44,7 @@ public final class ForwardedHeaders {
 
     /** Whether a header describes one connection or its framing, so that only the sender may set it. */
     public static boolean isTransport(String name) {
-        return TRANSPORT.contains(name.toLowerCase(Locale.ROOT));
+        return TRANSPORT.contains(Casing.lower(name));
     }
 
     public static boolean isValidName(String name) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.model;
 
+import io.meridian.engine.Casing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,7 +47,7 @@ public record Header(String name, String value) {
     }
 
     private static String capitalized(String name) {
-        char[] letters = name.toLowerCase(Locale.ROOT).toCharArray();
+        char[] letters = Casing.lower(name).toCharArray();
         for (int i = 0; i < letters.length; i++) {
             if (i == 0 || letters[i - 1] == '-') {
                 letters[i] = Character.toUpperCase(letters[i]);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.model;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.codec.Codec;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -40,7 +40,7 @@ public record Target(
 
     /** Parses a method in any case, or throws {@link QueueError#INVALID}. */
     public static String methodOf(String text) {
-        String method = text.toUpperCase(Locale.ROOT);
+        String method = Casing.upper(text);
         if (!METHODS.contains(method)) {
             throw QueueError.INVALID.because("invalid method: expected one of " + String.join(", ", METHODS));
         }
@@ -58,7 +58,7 @@ public record Target(
         while (end < url.length() && "/?#".indexOf(url.charAt(end)) < 0) {
             end++;
         }
-        return url.substring(start, end).toLowerCase(Locale.ROOT);
+        return Casing.lower(url.substring(start, end));
     }
 
     /** The host and port, which are the same however the URL spells them. It is cheaper than {@link DestinationUrl}. */

@@ -2,6 +2,7 @@
 package io.meridian.index.redis.aggregate;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.family.search.SearchArgs;
 import io.meridian.engine.family.search.expression.Datum;
 import io.meridian.index.redis.document.Fields;
@@ -9,7 +10,6 @@ import io.meridian.index.redis.query.Budget;
 import io.meridian.index.redis.query.Window;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -55,7 +55,7 @@ record Reducer(Bytes name, List<Bytes> inputs, Function<Budget, Accumulator> sta
     private static Bytes defaultName(Kind kind, List<Bytes> arguments) {
         String listed =
                 arguments.stream().map(Fields::withoutAt).map(Bytes::toString).collect(Collectors.joining(","));
-        return Bytes.of(("__generated_alias" + kind + listed).toLowerCase(Locale.ROOT));
+        return Bytes.of(Casing.lower("__generated_alias" + kind + listed));
     }
 
     private static Function<Budget, Accumulator> parse(Kind kind, SearchArgs in, List<Bytes> inputs) {

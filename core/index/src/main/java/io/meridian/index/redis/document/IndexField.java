@@ -2,6 +2,7 @@
 package io.meridian.index.redis.document;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.family.search.Attribute;
@@ -12,7 +13,6 @@ import io.meridian.index.document.VectorField;
 import io.meridian.index.search.Neighbours;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Locale;
 import java.util.OptionalDouble;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public record IndexField(Attribute attribute, String key, Selector selector) {
 
     /** A tag as it is indexed. */
     public String folded(String tag) {
-        return has(Option.CASESENSITIVE) ? tag : tag.toLowerCase(Locale.ROOT);
+        return has(Option.CASESENSITIVE) ? tag : Casing.lower(tag);
     }
 
     /** A text of this field as a value. */

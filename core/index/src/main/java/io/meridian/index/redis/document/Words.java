@@ -2,7 +2,7 @@
 package io.meridian.index.redis.document;
 
 import io.meridian.engine.Bytes;
-import java.util.Locale;
+import io.meridian.engine.Casing;
 
 /** Steps through the words of a text. White space and punctuation other than _ end a word, unless they are escaped. */
 public final class Words {
@@ -20,7 +20,7 @@ public final class Words {
     }
 
     public static String fold(Bytes word) {
-        return word.toString().toLowerCase(Locale.ROOT);
+        return Casing.lower(word.toString());
     }
 
     /** The end of the word that starts at an offset; the offset itself if none does. */

@@ -2,6 +2,7 @@
 package io.meridian.index.redis.query;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.family.search.Attribute;
 import io.meridian.engine.family.search.SearchArgs;
@@ -14,7 +15,6 @@ import io.meridian.index.search.Snapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -204,7 +204,7 @@ final class QueryParser {
         } else if (in.isAt("%")) {
             return fuzzy(fields);
         } else if (options.dialect() > 1 && in.isAt("w'") && in.takeHere("w")) {
-            return word(fields, new Spelling.Wildcard(clauses.pattern().toLowerCase(Locale.ROOT)));
+            return word(fields, new Spelling.Wildcard(Casing.lower(clauses.pattern())));
         }
         boolean isParameter = in.isAt("$");
         Bytes text = in.wordOrParameter();

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.search.expression;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -135,8 +136,8 @@ enum Builtin {
             case EXISTS -> Datum.of(!call.at(0).isNull());
             case TO_NUMBER -> new Datum.Real(call.at(0).number().orElseThrow(() -> call.wrongType(0, "number")));
             case TO_STR -> new Datum.Text(call.at(0).text());
-            case LOWER -> call.recased(text -> text.toLowerCase(Locale.ROOT));
-            case UPPER -> call.recased(text -> text.toUpperCase(Locale.ROOT));
+            case LOWER -> call.recased(Casing::lower);
+            case UPPER -> call.recased(Casing::upper);
             case STRLEN -> new Datum.Real(call.text(0).length());
             case STARTSWITH -> Datum.of(call.text(0).startsWith(call.text(1)));
             case CONTAINS -> new Datum.Real(Texts.occurrences(call.text(0), call.text(1)));

@@ -2,9 +2,9 @@
 package io.meridian.engine.family.search.expression;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Casing;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Formats times as C's {@code strftime} does, in UTC and the POSIX locale. */
@@ -106,7 +106,7 @@ final class Times {
     }
 
     private static String nameOf(Enum<?> constant) {
-        return constant.name().charAt(0) + constant.name().substring(1).toLowerCase(Locale.ROOT);
+        return constant.name().charAt(0) + Casing.lower(constant.name().substring(1));
     }
 
     private static String padded(int number, int width, String filler) {
