@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 /** Upgrades from the last release, which is built unless {@code -Dupgrade.from=FILE} names its launcher. */
 @Tag("long")
 class UpgradeIT {
-    /** Version 0.3.0. */
-    private static final String LAST_RELEASE = "758901b6";
+    /** Version 0.4.0. */
+    private static final String LAST_RELEASE = "987a0bdd";
 
     @Test
     void keysMessagesAndRecordsSurviveAnUpgradeARollbackAndTheNewFeatureLevel() throws IOException {

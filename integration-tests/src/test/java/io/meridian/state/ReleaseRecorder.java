@@ -76,6 +76,7 @@ final class ReleaseRecorder {
             awaitArchived(logged);
             kill(WEST);
             add(zip, "backups");
+            add(zip, ReleasedRecoveryIT.BACKUP_KEY);
 
             loseWrites(logged);
             kill(US, WEST);
@@ -121,9 +122,14 @@ final class ReleaseRecorder {
     /** Waits until the archive and the node in west have all writes so far. */
     private void awaitArchived(DatabaseProbe database) {
         database.write("SET last written-before-the-loss; WAITAOF 1 1 30000");
+        String last = database.write("GET last; MERIDIAN LAST").get(1).asText();
+        long index = Long.parseLong(last.replaceFirst(".*index, (\\d+).*", "$1"));
+        // The third part of an archive file's name is its last index.
         Await.until(
                 "the archive has the last write",
-                () -> files("backups").stream().anyMatch(file -> text(file).contains("written-before-the-loss")));
+                () -> files("backups/test/us").stream()
+                        .map(file -> file.toString().replaceFirst("^.*/log/\\d+-\\d+-(\\d+)-.*$|^.*$", "0$1"))
+                        .anyMatch(archived -> Long.parseLong(archived) >= index));
     }
 
     /** Region us acknowledges writes that west lacks, is failed over, and returns. */
@@ -147,6 +153,7 @@ final class ReleaseRecorder {
     /** Takes the configuration of a {@link LocalCluster}, with fixed ports throughout. */
     private void configure() throws Exception {
         Files.createDirectory(folder.resolve("backups"));
+        Files.writeString(folder.resolve(ReleasedRecoveryIT.BACKUP_KEY), "0123456789abcdef".repeat(4));
         try (LocalCluster cluster = LocalCluster.start(ReleasedRecoveryIT.plan(folder), folder, List.of())) {
             for (String node : List.of(US, WEST)) {
                 String text = cluster.configuration(node);

@@ -16,6 +16,7 @@ import io.meridian.server.CommandLines;
 import io.meridian.server.node.StartException;
 import io.meridian.testkit.Await;
 import io.meridian.testkit.Program;
+import io.meridian.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -33,18 +35,25 @@ import org.junit.jupiter.params.provider.FieldSource;
  * Opens what a release wrote for {@link ReleaseRecorder}: data directories, a group backup, a database backup and a
  * lost-writes folder. Its databases have every kind of state.
  */
+@Tag("scaled")
 final class ReleasedRecoveryIT {
-    static final List<String> FIXTURES = List.of("758901b6-recovery");
+    static final List<String> FIXTURES = Stream.of("987a0bdd-recovery", "758901b6-recovery")
+            .limit(Suite.scaled(1, 2))
+            .toList();
+
+    /** The file with the key of a fixture's backups, if they are encrypted. */
+    static final String BACKUP_KEY = "backup-key";
 
     @TempDir
     private Path folder;
 
     static ClusterPlan plan(Path folder) {
+        Path key = folder.resolve(BACKUP_KEY);
         return new ClusterPlan(List.of("us", "west"), 1, 0, "")
                 .withKafka()
                 .with(DatabaseProbe.SETTINGS)
                 .with("backup:\n  archive-interval: 200ms\n  interval: 365d\n  retention: 3650d")
-                .with("  folder: " + folder.resolve("backups"));
+                .with("  folder: " + folder.resolve("backups") + (Files.exists(key) ? "\n  key-file: " + key : ""));
     }
 
     @ParameterizedTest
@@ -152,23 +161,12 @@ final class ReleasedRecoveryIT {
         expected.requiredAt("/databases/" + label + "/state")
                 .forEachEntry((kind, results) -> results.forEachEntry((request, recorded) -> {
                     JsonNode found = database.send(request);
-                    if (!includes(found, recorded)) {
+                    if (!ReleasedData.includes(found, recorded)) {
                         differences
                                 .computeIfAbsent(kind, _ -> new ArrayList<>())
                                 .add(request + ": expected " + recorded + ", found " + found);
                     }
                 }));
         return differences;
-    }
-
-    /** A later release may add fields to a response. */
-    private static boolean includes(JsonNode found, JsonNode recorded) {
-        if (recorded.isObject() && found.isObject()) {
-            return recorded.propertyStream().allMatch(field -> includes(found.path(field.getKey()), field.getValue()));
-        }
-        if (recorded.isArray() && found.isArray() && recorded.size() == found.size()) {
-            return IntStream.range(0, found.size()).allMatch(i -> includes(found.get(i), recorded.get(i)));
-        }
-        return recorded.equals(found);
     }
 }

@@ -10,6 +10,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
 import io.meridian.cluster.ReleasedData;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.HostPort;
@@ -34,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,51 @@ final class DirectoryUpgradeIT {
         assertThat(folder.resolve("data/identity"))
                 .content()
                 .startsWith(fixture.startsWith("8ceb6ca") ? "format=2" : "format=1");
+    }
+
+    static Stream<String> nodesWithServices() {
+        return Stream.of("987a0bdd-node", "758901b6-node").limit(Suite.scaled(1, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("nodesWithServices")
+    @Tag("scaled")
+    void aKilledNodeWithCreatedDatabasesQueuesAndTopicsOpensAndRestarts(String fixture) throws Exception {
+        ReleasedData data = ReleasedData.unpack(fixture, folder);
+        String yaml = Pattern.compile("(?<=127\\.0\\.0\\.1:)\\d+")
+                .matcher(Files.readString(folder.resolve("node.yaml")))
+                .replaceAll(_ -> Integer.toString(Ports.next()))
+                .replace("data: data", "data: \"" + folder.resolve("data") + "\"");
+
+        for (int start = 0; start < Suite.scaled(1, 2); start++) {
+            try (Node node = Node.start(
+                    ConfigLoader.parse("node.yaml", yaml, folder, Map.of()).config())) {
+                Await.until("the node is ready", () -> readiness(node) == 200);
+                if (start == 0) {
+                    // These come first, because they show a database that is still asleep.
+                    data.assertResponsesAt(Map.of(
+                            "rest",
+                                    "http://127.0.0.1:"
+                                            + node.serving().restAddress().getPort(),
+                            "console", "http://" + node.consoleAddress().orElseThrow()));
+                }
+                if (start == Suite.scaled(0, 1)) {
+                    // Some of these commands write, so they run only once.
+                    data.assertServedAt(node.serving().respAddress(), LINEARIZABLE);
+                }
+                Await.until(
+                        "the groups reach the newest feature level",
+                        () -> node.serving().store().replicas().stream()
+                                .allMatch(replica -> replica.featureLevel()
+                                        == AllCommands.TABLE.levels().highest()));
+            }
+        }
+    }
+
+    private static int readiness(Node node) {
+        return new ManagementClient("http://" + node.adminAddress(), Map.of())
+                .get("/readyz")
+                .status();
     }
 
     @Test
