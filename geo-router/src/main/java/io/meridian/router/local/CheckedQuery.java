@@ -4,6 +4,7 @@ package io.meridian.router.local;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
@@ -163,7 +164,7 @@ public final class CheckedQuery implements Query {
         // The keys may have moved to this group in an entry that the replica has not applied yet. Or the replica was
         // removed from this node after the caller checked it.
         boolean isElsewhere = reply instanceof Reply.Failure
-                && (reply.equals(Errors.KEYS_MOVING) || reply.equals(Errors.VALUE_UNREADABLE) || !source.isReadable());
+                && (reply.equals(Errors.KEYS_MOVING) || ValueVersion.isUnreadable(reply) || !source.isReadable());
         return isLong || isAsleep || isTooStale || isElsewhere || (metUnsettled && !consistency.isEventual())
                 ? null
                 : reply;

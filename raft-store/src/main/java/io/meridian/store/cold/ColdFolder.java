@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +24,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The files of cold values that one state refers to. Thread-safe.
  *
- * <p>A restart needs none of them: each snapshot has its own hard links, and the log has everything since.
+ * <p>A restart needs none of them: each snapshot has its own hard links, and the log has everything since. Either link
+ * stands in for the other if that is lost. A file without any is treated like an empty one.
  */
 public final class ColdFolder {
     private static final Logger LOG = LoggerFactory.getLogger(ColdFolder.class);
@@ -49,6 +54,8 @@ public final class ColdFolder {
 
     private final Path directory;
     private final LongSupplier ids;
+    private final Supplier<Optional<Path>> newestSnapshot;
+    private final AtomicBoolean isSnapshotDamaged = new AtomicBoolean();
     private final Map<Long, File> files = new ConcurrentSkipListMap<>();
     private final AtomicLong temporaryNames = new AtomicLong();
     // The file that values are appended to. Guarded by the monitor.
@@ -61,6 +68,8 @@ public final class ColdFolder {
         volatile boolean isSaved;
         // Whether a read, a write or a check has failed. Its values are then copied to another file.
         volatile boolean isSuspect;
+        // Whether an earlier process has left it, and the loaded snapshot has no link to it.
+        volatile boolean isLeftover;
 
         File(long id) {
             this.id = id;
@@ -71,11 +80,18 @@ public final class ColdFolder {
         }
     }
 
+    /** For a state without snapshots. */
+    public ColdFolder(Path directory, LongSupplier ids) {
+        this(directory, ids, Optional::empty);
+    }
+
     /**
      * @param directory is created with the first file
      * @param ids names new files; those of snapshots go to other replicas, so the ids must be unique among all
+     * @param newestSnapshot the folder of the snapshot that a restart would load
      */
-    public ColdFolder(Path directory, LongSupplier ids) {
+    public ColdFolder(Path directory, LongSupplier ids, Supplier<Optional<Path>> newestSnapshot) {
+        this.newestSnapshot = newestSnapshot;
         this.directory = directory;
         this.ids = ids;
     }
@@ -106,15 +122,62 @@ public final class ColdFolder {
             File file = files.get(record.file());
             // A reader without the group's lock may ask for a file that has been deleted.
             if (file != null) {
+                if (relink(file)) {
+                    return ColdFile.read(directory, record);
+                }
                 suspect(file, String.valueOf(failed.getMessage()));
             }
             throw failed;
         }
     }
 
-    private static void suspect(File file, String problem) {
+    /** Whether the newest snapshot has been found, since the last call, to lack a file or to link a damaged one. */
+    public boolean pollSnapshotDamage() {
+        return isSnapshotDamaged.getAndSet(false);
+    }
+
+    /** Replaces a file that was deleted or replaced with the snapshot's link, and returns whether it did. */
+    private boolean relink(File file) {
+        Path saved = file.isSaved && !file.isSuspect ? savedPathOf(file).orElse(null) : null;
+        if (saved == null
+                || isSameFile(saved, file.path())
+                || ColdFile.problemWith(saved, file.bytes).isPresent()) {
+            return false;
+        }
+        try {
+            link(file, saved);
+            LOG.warn("{} was missing or replaced, and has been restored from {}", file.path(), saved);
+            return true;
+        } catch (IOException failed) {
+            LOG.warn("{} cannot be restored from {}: {}", file.path(), saved, FileErrors.text(failed));
+            return false;
+        }
+    }
+
+    private Optional<Path> savedPathOf(File file) {
+        return newestSnapshot.get().map(snapshot -> snapshot.resolve(ColdFile.nameOf(file.id)));
+    }
+
+    private static boolean isSameFile(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException _) {
+            return false; // One of them is missing.
+        }
+    }
+
+    private void link(File file, Path existing) throws IOException {
+        Path temporary = temporaryPath();
+        Folders.link(temporary, existing);
+        Files.move(temporary, file.path(), StandardCopyOption.ATOMIC_MOVE);
+        // A rename between two links to the same file removes neither.
+        Files.deleteIfExists(temporary);
+    }
+
+    private void suspect(File file, String problem) {
         if (!file.isSuspect && !Thread.currentThread().isInterrupted()) {
             file.isSuspect = true;
+            isSnapshotDamaged.compareAndSet(false, file.isSaved);
             LOG.warn("the values in {} will be copied to another file: {}", file.path(), problem);
         }
     }
@@ -150,7 +213,7 @@ public final class ColdFolder {
     }
 
     /** After a failure, another sync could succeed without writing the same pages. */
-    private static void sync(File file, FileChannel channel) throws IOException {
+    private void sync(File file, FileChannel channel) throws IOException {
         try {
             channel.force(true);
         } catch (IOException failed) {
@@ -178,6 +241,10 @@ public final class ColdFolder {
             }
             if (!file.isSaved) {
                 complete(file);
+            } else if (Files.notExists(file.path()) && !relink(file)) {
+                suspect(file, "it is missing");
+                Files.createDirectories(directory);
+                Files.createFile(file.path());
             }
             Folders.link(snapshot.resolve(ColdFile.nameOf(id)), file.path());
             lengths.put(ColdFile.nameOf(id), file.bytes);
@@ -196,8 +263,8 @@ public final class ColdFolder {
         file.isSaved = true;
     }
 
-    private static boolean check(File file) {
-        Optional<String> problem = ColdFile.problemWith(file.path(), file.bytes);
+    private boolean check(File file) {
+        Optional<String> problem = ColdFile.problemWith(file.path(), file.bytes).filter(_ -> !relink(file));
         problem.ifPresent(text -> suspect(file, text));
         return problem.isEmpty() && !file.isSuspect;
     }
@@ -210,21 +277,52 @@ public final class ColdFolder {
     /** Reads a file, if it still exists, so that damage is found while peers have its values. Returns its length. */
     public long scrub(long id) {
         File file = files.get(id);
-        return file != null && check(file) ? file.bytes : 0;
+        if (file == null || !check(file)) {
+            return 0;
+        }
+        if (file.isSaved
+                && savedPathOf(file)
+                        .filter(saved -> saved.toFile().length() != file.bytes)
+                        .isPresent()) {
+            isSnapshotDamaged.set(true);
+        }
+        return file.bytes;
     }
 
     /** Takes over the files of a snapshot, in place of any with the same names. */
     public void adoptFrom(Path snapshot) throws IOException {
         for (long id : ColdFile.idsIn(snapshot)) {
             File file = new File(id);
-            Path temporary = temporaryPath();
-            Folders.link(temporary, snapshot.resolve(ColdFile.nameOf(id)));
-            Files.move(temporary, file.path(), StandardCopyOption.ATOMIC_MOVE);
-            // A rename between two links to the same file removes neither.
-            Files.deleteIfExists(temporary);
+            link(file, snapshot.resolve(ColdFile.nameOf(id)));
             file.bytes = Files.size(file.path());
             file.isSaved = true;
             files.put(id, file);
+        }
+    }
+
+    /**
+     * Checks the files that a loaded state refers to against its snapshot. The values of one that is missing or cut
+     * short are unreadable until a peer supplies them.
+     */
+    public void verifyLoaded(Path snapshot, Map<Long, Long> liveBytes) throws IOException {
+        liveBytes.forEach((id, bytes) -> {
+            File file = files.computeIfAbsent(id, File::new);
+            if (file.bytes < bytes) {
+                file.isSaved = true;
+                file.isLeftover = false;
+                suspect(file, "it is missing or cut short");
+            } else if (file.isLeftover) {
+                file.isSaved = true;
+                file.isLeftover = false;
+                LOG.warn("{} lacks a file, so {} takes its place", snapshot, file.path());
+                isSnapshotDamaged.set(true);
+            }
+        });
+        for (File file : List.copyOf(files.values())) {
+            if (file.isLeftover) {
+                files.remove(file.id);
+                Files.deleteIfExists(file.path());
+            }
         }
     }
 
@@ -241,21 +339,30 @@ public final class ColdFolder {
     /**
      * The files whose live records should be copied to a new one: suspects, those that are half garbage, and small
      * ones. Nothing more is appended to them.
+     *
+     * @param roomBytes how much may be copied. Only a file that is copied completely frees space, so the emptiest go
+     *     first
+     * @param isDiskLow whether an eighth of garbage is enough, in a file of any size
      */
-    Set<Long> chooseToCompact(Map<Long, Long> liveBytes) {
-        List<File> used = files.values().stream()
+    Set<Long> chooseToCompact(Map<Long, Long> liveBytes, long roomBytes, boolean isDiskLow) {
+        record Used(File file, long bytes, long liveBytes, boolean isSuspect) {}
+        List<Used> used = files.values().stream()
                 .filter(file -> liveBytes.containsKey(file.id))
+                .map(file -> new Used(file, file.bytes, liveBytes.getOrDefault(file.id, 0L), file.isSuspect))
+                .sorted(Comparator.comparingDouble(one -> one.isSuspect ? 0 : (double) one.liveBytes / one.bytes))
                 .toList();
         boolean mergesSmall =
-                used.stream().filter(file -> file.bytes < SMALL_FILE_BYTES).count() > SMALL_FILES_MAX;
+                used.stream().filter(one -> one.bytes < SMALL_FILE_BYTES).count() > SMALL_FILES_MAX;
         Set<Long> chosen = new TreeSet<>();
-        for (File file : used) {
-            if (file.isSuspect
-                    || (file.bytes < SMALL_FILE_BYTES
-                            ? mergesSmall
-                            : liveBytes.getOrDefault(file.id, 0L) < file.bytes / 2)) {
-                seal(file);
-                chosen.add(file.id);
+        long leftBytes = roomBytes;
+        for (Used one : used) {
+            boolean isWasteful = isDiskLow
+                    ? one.liveBytes < one.bytes - one.bytes / 8
+                    : one.bytes < SMALL_FILE_BYTES ? mergesSmall : one.liveBytes < one.bytes / 2;
+            if ((one.isSuspect || isWasteful) && one.liveBytes <= leftBytes) {
+                leftBytes -= one.liveBytes;
+                seal(one.file);
+                chosen.add(one.file.id);
             }
         }
         return chosen;
@@ -270,9 +377,33 @@ public final class ColdFolder {
                 files.remove(file.id);
                 Files.deleteIfExists(file.path());
                 savedBytes += file.isSaved ? file.bytes : 0;
+                isSnapshotDamaged.compareAndSet(false, file.isSaved && file.isSuspect);
             }
         }
         return savedBytes;
+    }
+
+    /** Deletes what an earlier process has left, except files that the newest snapshot may have lost its links to. */
+    public synchronized void open() throws IOException {
+        files.clear();
+        active = null;
+        if (newestSnapshot.get().isEmpty() || !Files.isDirectory(directory)) {
+            clear();
+            return;
+        }
+        for (long id : ColdFile.idsIn(directory)) {
+            File file = new File(id);
+            file.bytes = Files.size(file.path());
+            file.isLeftover = true;
+            files.put(id, file);
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            for (Path path : all.toList()) {
+                if (!ColdFile.isName(path.getFileName().toString())) {
+                    Folders.deleteAll(path);
+                }
+            }
+        }
     }
 
     /** Deletes the folder, including what an earlier process has left in it. */

@@ -2,11 +2,12 @@
 package io.meridian.store.cold;
 
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.Spill;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -39,46 +40,54 @@ public final class Spiller {
         var _ = sweep(cold -> cold.beginForcedSpill(isChosen), () -> true);
     }
 
+    /** Copies the live records out of the files that need it, on a disk with ample space. */
+    public UnreadableValues compact(BooleanSupplier mayContinue) throws IOException {
+        return compact(Long.MAX_VALUE, false, mayContinue);
+    }
+
     /**
      * Copies the live records out of the files that need it.
      *
+     * @param roomBytes how much may be copied
+     * @param isDiskLow whether a little garbage is worth the work
      * @param mayContinue is asked before each step
-     * @return how many values could not be read
      */
-    public long compact(BooleanSupplier mayContinue) throws IOException {
+    public UnreadableValues compact(long roomBytes, boolean isDiskLow, BooleanSupplier mayContinue) throws IOException {
         Set<Long> files =
-                folder.chooseToCompact(state.read(group -> group.coldValues().liveBytes()));
-        return files.isEmpty() ? 0 : sweep(cold -> cold.beginCompaction(files), mayContinue);
+                folder.chooseToCompact(state.read(group -> group.coldValues().liveBytes()), roomBytes, isDiskLow);
+        return files.isEmpty() ? UnreadableValues.NONE : sweep(cold -> cold.beginCompaction(files), mayContinue);
     }
 
-    private long sweep(Function<ColdValues, ColdValues.Sweep> begin, BooleanSupplier mayContinue) throws IOException {
+    private UnreadableValues sweep(Function<ColdValues, ColdValues.Sweep> begin, BooleanSupplier mayContinue)
+            throws IOException {
         ColdValues swept = state.read(GroupState::coldValues);
         ColdValues.Sweep sweep = state.read(_ -> begin.apply(swept));
-        long unreadable = 0;
+        UnreadableValues unreadable = UnreadableValues.NONE;
         while (mayContinue.getAsBoolean()) {
             // A snapshot may have replaced the state.
-            OptionalInt step = run(group -> swept.equals(group.coldValues()) ? sweep.next() : Optional.empty());
+            Optional<List<ValueVersion>> step =
+                    run(group -> swept.equals(group.coldValues()) ? sweep.next() : Optional.empty());
             if (step.isEmpty()) {
                 break;
             }
-            unreadable += step.getAsInt();
+            unreadable = unreadable.and(step.get());
         }
         return unreadable;
     }
 
-    /** Returns the number of unreadable values; empty if no spill began. */
-    private OptionalInt run(Function<GroupState, Optional<Spill>> begin) throws IOException {
+    /** Returns the unreadable values; empty if no spill began. */
+    private Optional<List<ValueVersion>> run(Function<GroupState, Optional<Spill>> begin) throws IOException {
         spilling.lock();
         try {
             Spill spill = state.read(begin).orElse(null);
             if (spill == null) {
-                return OptionalInt.empty();
+                return Optional.empty();
             }
-            int unreadable = spill.write();
+            List<ValueVersion> unreadable = spill.write();
             if (!spill.isEmpty()) {
                 var _ = state.change(_ -> spill.finish());
             }
-            return OptionalInt.of(unreadable);
+            return Optional.of(unreadable);
         } finally {
             spilling.unlock();
         }

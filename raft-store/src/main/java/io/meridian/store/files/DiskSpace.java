@@ -159,6 +159,14 @@ public final class DiskSpace {
         return freeBytes - bytes >= freeBytesMin / 8 * 3;
     }
 
+    /**
+     * How much a compaction may copy, as of the last refresh. It may use the space for work that frees space, but leaves
+     * enough for removals, and for the snapshot after which the old files are deleted.
+     */
+    public long roomToCompact(long nextSnapshotBytes) {
+        return freeBytes - Math.clamp(freeBytesMin / 8 * 3 + nextSnapshotBytes, freeBytesMin / 2, freeBytesMin);
+    }
+
     /** Whether a file fits without which a replica cannot apply its log. Only the space to elect a leader is left. */
     public boolean hasSpaceAsLastResort(long bytes) throws IOException {
         refresh();

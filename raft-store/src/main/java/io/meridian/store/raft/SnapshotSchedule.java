@@ -169,7 +169,8 @@ public final class SnapshotSchedule {
 
     /**
      * Whether a snapshot should record that databases have gone to sleep, so that a restart does not load them, or that
-     * sleeping ones were dropped, so that their files go. It is taken soon if it costs little by comparison.
+     * sleeping ones were dropped, so that their files go. It is taken soon if it costs little by comparison, and
+     * at once if the disk is full.
      */
     private boolean hasSlept() {
         long bytes = files.sleep().unsavedBytes().get();
@@ -178,6 +179,7 @@ public final class SnapshotSchedule {
             return false;
         }
         return isSleepUrgent
+                || needsSpace()
                 || sinceMillis() > (bytes >= state.memoryBytes() / 4 ? SLEPT_MILLIS : cadence.intervalMillis());
     }
 
@@ -290,13 +292,13 @@ public final class SnapshotSchedule {
         return disk.isLow() || raft.lacksSpace();
     }
 
-    /** Whether disk space is short and the next snapshot would be much smaller than the last. */
+    /** Whether disk space is short and the next snapshot would be much smaller than the last. On a full disk, an eighth less is enough. */
     private boolean wouldFreeSpace() {
         SnapshotFiles.Size newest = files.newest();
         // The snapshot must not use up the space that writes still have.
         return (needsSpace() || (disk.isShort() && disk.hadSpaceFor(newest.fileBytesOf(state.memoryBytes()))))
                 && newest.fileBytes() > cadence.shortLogBytes(0)
-                && state.memoryBytes() < newest.memoryBytes() / 2;
+                && state.memoryBytes() < newest.memoryBytes() / 8 * (needsSpace() ? 7 : 4);
     }
 
     /**

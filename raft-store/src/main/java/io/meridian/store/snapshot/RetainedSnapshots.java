@@ -7,13 +7,16 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.Folders;
 import io.meridian.store.logstorage.WakingLog;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
@@ -136,9 +139,14 @@ public final class RetainedSnapshots implements WakingLog.Retained {
         return terms.getOrDefault(index, 0L);
     }
 
-    /** The size of a snapshot, without the files of its sleeping databases. */
+    /** The size of a snapshot, with the linked files that the newest one does not share. */
     public long bytesOf(long index) {
-        return pathOf(index).resolve(SnapshotFiles.FILE).toFile().length();
+        Path newest = ReplicaFolder.snapshotIn(folder.snapshot(), folder.newestSnapshot());
+        return Arrays.stream(Objects.requireNonNullElse(pathOf(index).toFile().listFiles(), new File[0]))
+                .filter(file ->
+                        file.getName().equals(SnapshotFiles.FILE) || Files.notExists(newest.resolve(file.getName())))
+                .mapToLong(File::length)
+                .sum();
     }
 
     Path pathOf(long index) {

@@ -289,11 +289,7 @@ public final class SnapshotFiles {
             cold.adoptFrom(directory);
             GroupState state =
                     SnapshotReader.read(in, commands, newLoadPool, sleep.cold(), progress, sleep::sleepIfNoRoom);
-            for (long id : state.coldValues().liveBytes().keySet()) {
-                if (!cold.has(id)) {
-                    throw new IOException("its file " + ColdFile.nameOf(id) + " is missing");
-                }
-            }
+            cold.verifyLoaded(directory, state.coldValues().liveBytes());
             if (Files.size(file) > state.residentBytes()
                     && ColdFile.idsIn(directory).isEmpty()) {
                 // The next snapshot links the values that have just gone cold, and so frees this one's copy of them.

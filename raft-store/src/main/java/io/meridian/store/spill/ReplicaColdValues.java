@@ -14,8 +14,10 @@ import io.meridian.engine.value.ValueTypes;
 import io.meridian.store.cold.ColdFile;
 import io.meridian.store.cold.ColdFolder;
 import io.meridian.store.cold.Spiller;
+import io.meridian.store.cold.UnreadableValues;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.files.FileErrors;
+import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.StateMemory;
 import java.io.IOException;
@@ -38,6 +40,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +48,8 @@ import org.slf4j.LoggerFactory;
 /** The storage of one running replica's cold values, and its background work. Thread-safe. */
 public final class ReplicaColdValues implements ColdStorage {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaColdValues.class);
+
+    private static final int LOGGED_KEYS_MAX = 20;
 
     /** One query leaves the other readers to other clients. */
     private static final int READERS_PER_QUERY = 4;
@@ -74,7 +79,7 @@ public final class ReplicaColdValues implements ColdStorage {
     private final AtomicBoolean hasFetched = new AtomicBoolean();
     private volatile @Nullable Peers peers;
     private volatile boolean isClosed;
-    private volatile long unreadableCount;
+    private volatile UnreadableValues unreadable = UnreadableValues.NONE;
     private volatile long nextMaintenanceNanos;
     private volatile long nextRecoveryNanos;
     private volatile long recoveryPauseNanos = RECOVERY_NANOS;
@@ -90,7 +95,7 @@ public final class ReplicaColdValues implements ColdStorage {
         /** Blocks for a second at most; empty if the node does not send that version. */
         Optional<Bytes> fetch(String node, ValueVersion value);
 
-        /** Replaces this replica's snapshot soon. It links a damaged file, so no peer could load it. */
+        /** Replaces this replica's snapshot soon. It links a damaged file, which a restart or a peer would need. */
         void renewSnapshot();
     }
 
@@ -114,7 +119,13 @@ public final class ReplicaColdValues implements ColdStorage {
         this.group = group;
         this.state = state;
         this.node = node;
-        this.folder = new ColdFolder(directory, node.random::nextLong);
+        Path snapshots = directory.resolveSibling("snapshot");
+        this.folder = new ColdFolder(
+                directory,
+                node.random::nextLong,
+                () -> Optional.of(ReplicaFolder.snapshotsIn(snapshots))
+                        .filter(indexes -> !indexes.isEmpty())
+                        .map(indexes -> ReplicaFolder.snapshotIn(snapshots, indexes.last())));
         this.spiller = new Spiller(state, folder);
         this.makeRoom = makeRoom;
         this.onDeleted = onDeleted;
@@ -127,7 +138,7 @@ public final class ReplicaColdValues implements ColdStorage {
     /** Deletes the files of an earlier run, and starts to serve the state. */
     public void open() {
         try {
-            folder.clear();
+            folder.open();
         } catch (IOException | UncheckedIOException failed) {
             LOG.warn("group {}: old cold files cannot be deleted: {}", group, failed.toString());
         }
@@ -212,8 +223,8 @@ public final class ReplicaColdValues implements ColdStorage {
         return state.memory();
     }
 
-    long unreadableCount() {
-        return unreadableCount;
+    UnreadableValues unreadable() {
+        return unreadable;
     }
 
     boolean spill(long bytes) throws IOException {
@@ -320,13 +331,13 @@ public final class ReplicaColdValues implements ColdStorage {
     public void prepareWrites(Map<ColdRecord, ValueVersion> records) {
         makeRoom.run();
         Queue<ColdRecord> left = new ConcurrentLinkedQueue<>(records.keySet());
-        Queue<ColdRecord> unreadable = new ConcurrentLinkedQueue<>();
+        Queue<ColdRecord> failed = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> others = startReaders(
-                left, unreadable::add, node.entryReaders, Math.min(SpillScheduler.READERS, records.size() - 1));
-        cacheAll(left, unreadable::add);
+                left, failed::add, node.entryReaders, Math.min(SpillScheduler.READERS, records.size() - 1));
+        cacheAll(left, failed::add);
         others.join();
         // Under their locks, replicas that all need a copy for this entry could not answer each other.
-        for (ColdRecord record : unreadable) {
+        for (ColdRecord record : failed) {
             Optional<Bytes> copy = fetchCopy(Objects.requireNonNull(records.get(record)), record);
             if (copy.isEmpty()) {
                 // The entry will probably fail at this value, and each further attempt may wait for every peer.
@@ -396,24 +407,34 @@ public final class ReplicaColdValues implements ColdStorage {
         try {
             deleteUnused();
             scrub();
-            long unreadable = spiller.compact(() -> !isStopped() && node.disk.hadSpaceFor(Spill.BYTES_MAX));
-
-            if (unreadable > 0 && unreadableCount == 0) {
+            long snapshotBytes = state.memoryBytes();
+            UnreadableValues found = spiller.compact(
+                    node.disk.roomToCompact(snapshotBytes),
+                    node.disk.isLow(),
+                    () -> !isStopped() && node.disk.roomToCompact(snapshotBytes) > 0);
+            if (found.count() > unreadable.count()) {
                 LOG.error(
-                        "group {}: {} cold values cannot be read, so this replica needs a peer's snapshot",
+                        "group {}: {} cold values cannot be read, and no peer has supplied them yet: {}",
                         group,
-                        unreadable);
+                        found.count(),
+                        found.first().stream()
+                                .limit(LOGGED_KEYS_MAX)
+                                .map(ValueVersion::describe)
+                                .collect(Collectors.joining(", ")));
             }
             deleteUnused();
             if (!folder.hasSuspect() && hasFetched.getAndSet(false)) {
                 LOG.warn("group {}: damaged cold values were replaced with a peer's copies", group);
-                Objects.requireNonNull(peers).renewSnapshot();
+            }
+            Peers others = peers;
+            if (others != null && folder.pollSnapshotDamage()) {
+                others.renewSnapshot();
             }
             // A compaction that lacks disk space, or skips a table in use, finds nothing.
-            if (unreadable > 0 || !folder.hasSuspect()) {
-                unreadableCount = unreadable;
+            if (found.count() > 0 || !folder.hasSuspect()) {
+                unreadable = found;
             }
-            if (unreadableCount == 0) {
+            if (unreadable.count() == 0) {
                 recoveryPauseNanos = RECOVERY_NANOS;
             }
         } catch (IOException failed) {
@@ -445,13 +466,13 @@ public final class ReplicaColdValues implements ColdStorage {
 
     /** Whether values are unreadable, and the applier should now ask the peers for a snapshot. */
     public boolean isRecoveryDue() {
-        return unreadableCount > 0 && node.clock.nanos() - nextRecoveryNanos >= 0;
+        return unreadable.count() > 0 && node.clock.nanos() - nextRecoveryNanos >= 0;
     }
 
     /** Records an attempt. Each stalls the applier, so the pauses between them grow. */
     public void recoveryEnded(boolean hasSucceeded) {
         if (hasSucceeded) {
-            unreadableCount = 0;
+            unreadable = UnreadableValues.NONE;
         }
         long pauseNanos = recoveryPauseNanos;
         nextRecoveryNanos = node.clock.nanos() + pauseNanos;

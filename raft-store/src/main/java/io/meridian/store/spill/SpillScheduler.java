@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.spill;
 
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.value.ValueTypes;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.DaemonThreads;
@@ -175,7 +176,15 @@ public final class SpillScheduler {
 
     /** How many values are known to be unreadable. */
     public long unreadableCount() {
-        return sum(ReplicaColdValues::unreadableCount);
+        return sum(replica -> replica.unreadable().count());
+    }
+
+    /** Some of the values that {@link #unreadableCount} counts. */
+    public List<ValueVersion> unreadable(int countMax) {
+        return replicas.stream()
+                .flatMap(replica -> replica.unreadable().first().stream())
+                .limit(countMax)
+                .toList();
     }
 
     /** Whether more values may go cold. They leave space for the logs, and for a snapshot of what is in memory. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** The admin operations {@code sleep} and {@code sleeping}, and the doctor's check. All concern this node only. */
 public final class SleepOperations {
@@ -143,10 +144,15 @@ public final class SleepOperations {
             found.add(new Finding(
                     Finding.Severity.CRITICAL,
                     "cold-file-damaged",
-                    "cold values that cannot be read: " + unreadable,
+                    "cold values that cannot be read: " + unreadable + ", including "
+                            + store.sleep().cold().unreadable(LISTED_MAX).stream()
+                                    .map(value -> value.describe(catalog.find(value.database())
+                                            .map(Database::name)
+                                            .orElse(Integer.toString(value.database()))))
+                                    .collect(Collectors.joining(", ")),
                     "The node keeps asking its peers for a snapshot, so start any that are down. If it has no peer, restart it, "
                             + "which rewrites recent values from the log. If damage remains, restore the "
-                            + "database from a backup, or overwrite or delete the keys whose reads fail."));
+                            + "database from a backup, or overwrite or delete these keys."));
         }
         return found;
     }

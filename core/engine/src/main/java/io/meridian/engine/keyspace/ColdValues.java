@@ -213,11 +213,12 @@ public final class ColdValues {
             if (copy.isPresent()) {
                 return storage().types().read(new ByteReader(copy.get()));
             }
-            if (storage().skipsUnreadable(failed)) {
+            ColdValueException named = failed.of(version);
+            if (storage().skipsUnreadable(named)) {
                 throw new CommandException(Errors.VALUE_UNREADABLE);
             }
-            failure = failed;
-            throw failed;
+            failure = named;
+            throw named;
         }
     }
 

@@ -310,7 +310,10 @@ public final class GroupKeys {
 
     private @Nullable Value valueOf(Effects.Name name) {
         Object slot = at(name.database(), name.number()).find(name.key());
-        return slot == null ? null : Slot.value(Slot.loaded(slot, coldValues().storage()));
+        return slot == null
+                ? null
+                : Slot.value(Slot.loaded(
+                        name.database(), name.number(), slot, coldValues().storage()));
     }
 
     /** The memory budget of the current entry. */

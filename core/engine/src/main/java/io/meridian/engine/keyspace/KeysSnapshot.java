@@ -138,7 +138,11 @@ public final class KeysSnapshot {
      * </pre>
      */
     public void writeTaken(ByteWriter out) {
-        writeTaken(out, stub -> write(out, Slot.loaded(stub, disk)));
+        writeTaken(out, stub -> write(out, loaded(stub)));
+    }
+
+    private Object loaded(Object slot) {
+        return Slot.loaded(parts.get(takenFrom).database, parts.get(takenFrom).number, slot, disk);
     }
 
     /** Like {@link #writeTaken(ByteWriter)}, but writes the stubs of cold values, and collects their files. */
@@ -184,8 +188,10 @@ public final class KeysSnapshot {
 
     /** Copies the start of what {@link #writeLinked} wrote, with values for its stubs. The rest needs no change. */
     public static void expandStubs(ByteReader in, ByteWriter out, ColdSource disk) {
-        out.varint(in.varint());
-        out.u8(in.u8());
+        int database = (int) in.varint();
+        int number = in.u8();
+        out.varint(database);
+        out.u8(number);
         out.varint(in.varint());
         out.varint(in.varint());
         while (!in.isAtEnd()) {
@@ -194,7 +200,7 @@ public final class KeysSnapshot {
                 out.u8(kind);
                 return;
             }
-            write(out, Slot.loaded(in.bytes().toArray(), disk));
+            write(out, Slot.loaded(database, number, in.bytes().toArray(), disk));
         }
     }
 
@@ -208,7 +214,7 @@ public final class KeysSnapshot {
             part.bytes(Slot.key(slot));
             part.i64(Slot.expiry(slot));
             part.varint(Slot.version(slot));
-            ValueTypes.write(part, Slot.value(Slot.loaded(slot, disk)));
+            ValueTypes.write(part, Slot.value(loaded(slot)));
             sum.add();
         }
     }
@@ -229,11 +235,7 @@ public final class KeysSnapshot {
         for (int i = 0; i < taken.size(); i++) {
             Object slot = taken.get(i);
             if (Slot.effectiveExpiry(slot) > nowMillis) {
-                visitor.visit(
-                        parts.get(takenFrom).number,
-                        Slot.key(slot),
-                        Slot.value(Slot.loaded(slot, disk)),
-                        Slot.expiry(slot));
+                visitor.visit(parts.get(takenFrom).number, Slot.key(slot), Slot.value(loaded(slot)), Slot.expiry(slot));
             }
         }
     }

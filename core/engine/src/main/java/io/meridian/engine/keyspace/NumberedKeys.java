@@ -524,9 +524,13 @@ final class NumberedKeys {
 
     /** These keys as an index reads them. */
     final class Stored implements StoredKeys {
+        private final int database;
+        private final int number;
         private final ColdStorage storage;
 
-        Stored(ColdStorage storage) {
+        Stored(int database, int number, ColdStorage storage) {
+            this.database = database;
+            this.number = number;
             this.storage = storage;
         }
 
@@ -555,7 +559,10 @@ final class NumberedKeys {
             }
             if (Slot.isCold(slot)) {
                 ColdStub stub = Slot.stub(slot);
-                return new Frozen(() -> storage.decode(stub.record()), Slot.expiry(slot), stub.valueBytes());
+                return new Frozen(
+                        () -> Slot.value(Slot.loaded(database, number, slot, storage)),
+                        Slot.expiry(slot),
+                        stub.valueBytes());
             }
             Value frozen = Slot.value(slot).frozen();
             return new Frozen(() -> frozen, Slot.expiry(slot), Slot.memoryBytes(slot));

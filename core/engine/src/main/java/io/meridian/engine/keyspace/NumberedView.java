@@ -438,7 +438,8 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             root.sawSleeper = true;
             throw new CommandException(Errors.ASLEEP);
         }
-        return keys.inMemory(database, number).new Stored(keys.coldValues().storage());
+        return keys.inMemory(database, number)
+        .new Stored(database, number, keys.coldValues().storage());
     }
 
     /** Cuts a short query's work limit to a tenth, because a write or another tenant may be waiting for it. */

@@ -72,20 +72,22 @@ public final class OutboundKeys implements NumberedKeys.Copy {
     public static final class Batch {
         private final long aheadMillis;
         private final ColdSource disk;
+        private final int database;
         private final List<Consumer<ByteWriter>> items = new ArrayList<>();
         private long bytes;
         private Bytes largest = Bytes.EMPTY;
         private long largestBytes;
         private boolean hasFirstHidden;
 
-        private Batch(GroupKeys keys) {
+        private Batch(GroupKeys keys, int database) {
             this.aheadMillis = keys.aheadMillis();
             this.disk = keys.coldValues().storage();
+            this.database = database;
         }
 
         private long add(int number, Object slot) {
             Object frozen = Slot.frozen(slot);
-            items.add(out -> MovedBatch.write(out, number, Slot.loaded(frozen, disk)));
+            items.add(out -> MovedBatch.write(out, number, Slot.loaded(database, number, frozen, disk)));
             long size = Slot.memoryBytes(slot);
             bytes += size;
             // The name is shown to operators, and that of a hidden key means nothing to them.
@@ -235,7 +237,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
         if (hasTakenChanged) {
             return takeChanged();
         }
-        Batch batch = new Batch(keys);
+        Batch batch = new Batch(keys, database);
         int walked = number;
         tag = keys.at(database, number)
                 .visitFrom(
@@ -265,7 +267,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
     }
 
     private Batch takeChanged(long bytesMax) {
-        Batch batch = new Batch(keys);
+        Batch batch = new Batch(keys, database);
         for (Iterator<Effects.Name> names = changed.iterator(); names.hasNext() && batch.bytes < bytesMax; ) {
             Effects.Name name = names.next();
             names.remove();

@@ -8,6 +8,7 @@ import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.cold.ColdStub;
 import io.meridian.engine.cold.ColdUsage;
+import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.packed.PackedString;
@@ -77,8 +78,12 @@ final class Slot {
     }
 
     /** The slot with its value, which is read from the disk if it is cold. */
-    static Object loaded(Object slot, ColdSource disk) {
-        return isCold(slot) ? warmed(slot, disk.decode(stub(slot).record())) : slot;
+    static Object loaded(int database, int number, Object slot, ColdSource disk) {
+        try {
+            return isCold(slot) ? warmed(slot, disk.decode(stub(slot).record())) : slot;
+        } catch (ColdValueException failed) {
+            throw failed.of(ColdValues.versionOf(database, number, slot));
+        }
     }
 
     static ValueType type(Object slot, ColdSource disk) {

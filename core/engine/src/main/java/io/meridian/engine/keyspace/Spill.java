@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.ValueVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,17 +83,17 @@ public final class Spill {
     /**
      * Writes the values; needs no lock.
      *
-     * @return how many cold values were unreadable, and so stay where they are
+     * @return the cold values that were unreadable, and so stay where they are
      */
-    public int write() throws IOException {
-        int unreadable = 0;
+    public List<ValueVersion> write() throws IOException {
+        List<ValueVersion> unreadable = new ArrayList<>();
         for (Object slot : stubs) {
             Optional<Bytes> value = read(slot);
             if (value.isPresent()) {
                 encoded.add(value.get());
                 slots.add(slot);
             } else {
-                unreadable++;
+                unreadable.add(versionOf(slot));
             }
         }
         if (!slots.isEmpty()) {
@@ -106,12 +107,12 @@ public final class Spill {
         try {
             return Optional.of(cold.storage().read(record));
         } catch (ColdValueException _) {
-            return cold.storage().mayFetchMore()
-                    ? cold.storage()
-                            .fetchCopy(
-                                    ColdValues.versionOf(table.owner().idOrStagingId(), table.number(), slot), record)
-                    : Optional.empty();
+            return cold.storage().mayFetchMore() ? cold.storage().fetchCopy(versionOf(slot), record) : Optional.empty();
         }
+    }
+
+    private ValueVersion versionOf(Object slot) {
+        return ColdValues.versionOf(table.owner().idOrStagingId(), table.number(), slot);
     }
 
     /** Whether {@link #finish} has nothing to do. */

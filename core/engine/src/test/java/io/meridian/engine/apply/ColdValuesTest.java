@@ -9,7 +9,6 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
-import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdValueException;
@@ -176,8 +175,10 @@ class ColdValuesTest {
         spillAll();
         redis.storage.records.clear();
 
-        assertThat(run("GET k0")).isEqualTo(Errors.VALUE_UNREADABLE);
-        assertThatThrownBy(() -> run(write)).isInstanceOf(ColdValueException.class);
+        assertThat(((Reply.Failure) run("GET k0")).line()).startsWith("MISCONF");
+        assertThatThrownBy(() -> run(write))
+                .isInstanceOf(ColdValueException.class)
+                .hasMessageContaining("key \"k0\" of database 0");
     }
 
     @ParameterizedTest

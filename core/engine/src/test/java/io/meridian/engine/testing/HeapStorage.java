@@ -46,7 +46,7 @@ public final class HeapStorage implements ColdStorage {
 
     public static int complete(Spill spill) {
         try {
-            assertThat(spill.write()).isZero();
+            assertThat(spill.write()).isEmpty();
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
