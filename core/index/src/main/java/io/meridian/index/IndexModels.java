@@ -26,6 +26,11 @@ public final class IndexModels implements IndexModel.Factory {
         return byApi.computeIfAbsent(definition.api(), this::factoryOf).of(definition);
     }
 
+    @Override
+    public void expire(long nowNanos) {
+        byApi.values().forEach(models -> models.expire(nowNanos));
+    }
+
     private IndexModel.Factory factoryOf(IndexDefinition.Api api) {
         return switch (api) {
             case REDIS -> new RedisIndexes();

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.index;
 
-import io.meridian.engine.CommandException;
-import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.index.files.IndexCopies;
 import io.meridian.index.search.IndexModel;
+import io.meridian.index.search.QueryBudget;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -23,23 +22,19 @@ import java.util.function.LongSupplier;
 public record IndexNode(
         Path root,
         IndexModel.Factory models,
-        Executor indexers,
-        Executor smallMerges,
-        Executor largeMerges,
-        Executor copiers,
+        FairQueue indexers,
+        FairQueue smallMerges,
+        FairQueue largeMerges,
+        FairQueue copiers,
         IndexCopies.Peers peers,
         LongSupplier nanoTime,
         LongSupplier wallMillis,
+        NodeBudget budget,
         LongPredicate hasDiskSpace,
         long quotaBytesMin,
         Duration timeout) {
-    /** Starts a query's time, and returns a check that throws once it is up. */
-    Runnable newDeadline() {
-        long endNanos = nanoTime.getAsLong() + timeout.toNanos();
-        return () -> {
-            if (nanoTime.getAsLong() - endNanos > 0) {
-                throw new CommandException(new Reply.Failure("ERR Timeout limit was reached"));
-            }
-        };
+    /** Starts a query's time. The caller must close the result. */
+    QueryBudget startQuery(int database) {
+        return new QueryBudget(budget, database, nanoTime, timeout);
     }
 }

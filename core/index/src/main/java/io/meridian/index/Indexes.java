@@ -14,6 +14,8 @@ import io.meridian.engine.index.IndexDefinition;
 import io.meridian.engine.index.IndexHost;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.index.files.IndexCopies;
+import io.meridian.index.files.IndexingMemory;
+import io.meridian.index.search.QueryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,8 +70,8 @@ public final class Indexes implements IndexHost {
     private static final List<Reply> ABSENT = List.of(Reply.ZERO, Errors.KEYS_MOVING, Errors.DATABASE_DELETED);
 
     private final IndexNode node;
-    private final FairQueue turns;
-    private final FairQueue links;
+    private final Semaphore largeDocuments = new Semaphore(1, true);
+
     private final Map<IndexId, OpenIndex> open = new ConcurrentHashMap<>();
     private final Map<IndexId, Long> failedNanos = new ConcurrentHashMap<>();
     private final Set<IndexId> behind = ConcurrentHashMap.newKeySet();
@@ -82,8 +84,7 @@ public final class Indexes implements IndexHost {
 
     public Indexes(IndexNode node) {
         this.node = node;
-        this.turns = new FairQueue(node.indexers());
-        this.links = new FairQueue(node.largeMerges());
+
         this.sweptNanos = node.nanoTime().getAsLong();
     }
 
@@ -95,7 +96,7 @@ public final class Indexes implements IndexHost {
     /** The same for any replica. */
     public void prepare(IndexedReplica replica, IndexRequest request, Consumer<Supplier<Answer>> ready) {
         if (request.context() instanceof FrozenSearch search && !search.usesGraph()) {
-            ready.accept(() -> exactly(search));
+            ready.accept(() -> exactly(search, request.database()));
             return;
         }
         IndexId id = new IndexId(request.database(), request.number(), request.definition());
@@ -107,9 +108,9 @@ public final class Indexes implements IndexHost {
         }
     }
 
-    private Answer exactly(FrozenSearch search) {
-        try {
-            return new Answer(search.run(FrozenSearch.Graph.NONE, node.newDeadline()), 0);
+    private Answer exactly(FrozenSearch search, int database) {
+        try (QueryBudget budget = node.startQuery(database)) {
+            return new Answer(search.run(FrozenSearch.Graph.NONE, budget::checkDeadline, budget::charge), 0);
         } catch (CommandException refused) {
             return new Answer(refused.reply(), 0);
         }
@@ -157,21 +158,16 @@ public final class Indexes implements IndexHost {
 
     private final class Listing implements OpenIndex.Owner {
         @Override
-        public Executor indexer(int database) {
-            return turns.of(database);
-        }
-
-        @Override
-        public Executor linker(int database) {
-            return links.of(database);
-        }
-
-        @Override
         public long bytesOf(int database) {
             return open.entrySet().stream()
                     .filter(entry -> entry.getKey().database() == database)
                     .mapToLong(entry -> entry.getValue().committedBytes())
                     .sum();
+        }
+
+        @Override
+        public IndexingMemory memoryOf(int database) {
+            return new IndexingMemory(node.budget(), largeDocuments, database);
         }
 
         @Override
@@ -249,6 +245,7 @@ public final class Indexes implements IndexHost {
     /** Opens the indexes of these replicas, and deletes obsolete files. Call it every second; it may block. */
     public void follow(Collection<IndexedReplica> replicas) {
         long nowNanos = node.nanoTime().getAsLong();
+        node.models().expire(nowNanos);
         failedNanos.values().removeIf(since -> nowNanos - since > RETRY_NANOS);
         for (IndexedReplica replica : replicas) {
             for (IndexId id : definedIn(replica)) {

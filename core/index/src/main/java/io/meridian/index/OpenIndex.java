@@ -11,14 +11,15 @@ import io.meridian.engine.index.IndexHost;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.index.files.IndexCopies;
 import io.meridian.index.files.IndexFiles;
+import io.meridian.index.files.IndexingMemory;
 import io.meridian.index.search.IndexModel;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.search.Snapshot;
 import io.meridian.index.source.DocumentSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -56,6 +57,11 @@ final class OpenIndex {
     /** A smaller slice says little about the rate of indexing. */
     private static final int MEASURED_STEPS_MIN = 100;
 
+    /** What parsing a command makes of each argument: a few objects, and copies of its text. */
+    private static final int ARGUMENT_BYTES = 128;
+
+    private static final int LINE_COPIES = 2;
+
     private static final Reply.Failure NO_SPACE =
             FailureKind.TRYAGAIN.failure("the index cannot be updated, because the node's disk is almost full");
 
@@ -77,6 +83,7 @@ final class OpenIndex {
     private final Owner owner;
     private final IndexModel model;
     private final DocumentSource source;
+    private final IndexingMemory memory;
     private final WaitingQueries waiting = new WaitingQueries();
     private volatile @Nullable IndexFiles files;
     // Whether the files have been published in a consistent state.
@@ -106,14 +113,10 @@ final class OpenIndex {
 
     /** The node's list of indexes. */
     interface Owner {
-        /** Runs the turns of a database's indexes. */
-        Executor indexer(int database);
-
-        /** Runs their large merges. */
-        Executor linker(int database);
-
-        /** The size of their files, as of their last commits. */
+        /** The size of a database's index files, as of their last commits. */
         long bytesOf(int database);
+
+        IndexingMemory memoryOf(int database);
 
         void setBehind(IndexId id, boolean isBehind);
 
@@ -126,6 +129,7 @@ final class OpenIndex {
         this.replica = replica;
         this.node = node;
         this.owner = owner;
+        this.memory = owner.memoryOf(id.database());
         this.model = node.models().of(id.definition());
         this.source = model.source(this::onBacklog);
         this.committedNanos = node.nanoTime().getAsLong();
@@ -216,7 +220,7 @@ final class OpenIndex {
             }
             isScheduled = true;
         }
-        owner.indexer(id.database()).execute(this::turn);
+        node.indexers().of(id.database()).execute(this::turn);
         return true;
     }
 
@@ -226,7 +230,8 @@ final class OpenIndex {
             needsTurn &= isApplying;
         }
         boolean hasMore = false;
-        try {
+        // Every turn ends with an empty write buffer.
+        try (var _ = memory.holdBuffer()) {
             hasMore = !isCopying && catchUp();
         } catch (ColdValueException moved) {
             // A compaction has moved a frozen value, so the keys must be read again.
@@ -356,7 +361,7 @@ final class OpenIndex {
         slice = first;
         id.create(folder);
         isCopying = true;
-        node.copiers().execute(() -> copy(folder));
+        node.copiers().of(id.database()).execute(() -> copy(folder));
         return true;
     }
 
@@ -428,7 +433,11 @@ final class OpenIndex {
         return new IndexFiles(
                 folder,
                 model.vectorFields(),
-                new IndexFiles.MergeThreads(node.smallMerges(), owner.linker(id.database()), node.hasDiskSpace()),
+                new IndexFiles.MergeThreads(
+                        node.smallMerges().of(id.database()),
+                        node.largeMerges().of(id.database()),
+                        node.hasDiskSpace()),
+                memory,
                 node.wallMillis());
     }
 
@@ -467,15 +476,17 @@ final class OpenIndex {
     }
 
     private IndexHost.Answer search(IndexRequest request, boolean isCurrent) {
-        Runnable deadline = node.newDeadline();
+
         IndexFiles open = files;
         Snapshot.Status status = new Snapshot.Status(
                 isCurrent, source.progress(), source.backlog(), open == null ? () -> 0 : open::bytes);
-        try {
+        try (QueryBudget budget = node.startQuery(id.database())) {
+            budget.charge(LINE_COPIES * request.line().heapBytes()
+                    + (long) ARGUMENT_BYTES * request.line().count());
             // A search that was queued as current must not run on anything else.
             IndexReader reader = (isCurrent || isPublished) && open != null ? open.acquire() : new MultiReader();
             try {
-                Snapshot snapshot = new Snapshot(reader, request.nowMillis(), status, deadline);
+                Snapshot snapshot = new Snapshot(reader, request.nowMillis(), status, budget);
                 Reply reply = model.answer(request, snapshot);
                 return new IndexHost.Answer(reply, Math.max(snapshot.hiddenExpiry(), source.hiddenExpiry()));
             } finally {

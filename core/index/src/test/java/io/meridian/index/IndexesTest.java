@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -432,13 +433,29 @@ class IndexesTest {
     @Test
     void databasesTakeTurnsHoweverManyIndexesTheyHave() {
         Queue<Runnable> threads = new ArrayDeque<>();
-        FairQueue queue = new FairQueue(threads::add);
+        FairQueue queue = new FairQueue(threads::add, 2);
         List<Integer> order = new ArrayList<>();
         List.of(1, 1, 1, 2, 3, 2).forEach(database -> queue.of(database).execute(() -> order.add(database)));
 
-        threads.forEach(Runnable::run);
+        while (!threads.isEmpty()) {
+            threads.remove().run();
+        }
 
-        assertThat(order).containsExactly(1, 2, 3, 1, 2, 1);
+        assertThat(order).containsExactly(1, 2, 1, 3, 2, 1);
+    }
+
+    @Test
+    void aDatabaseWhoseTasksNeverEndLeavesAThreadForTheOthers() {
+        Deque<Runnable> threads = new ArrayDeque<>();
+        FairQueue queue = new FairQueue(threads::add, 3);
+        List<Integer> order = new ArrayList<>();
+        List.of(1, 1, 1, 1, 2, 2, 3).forEach(database -> queue.of(database).execute(() -> order.add(database)));
+
+        while (threads.size() == 3) {
+            threads.removeLast().run();
+        }
+
+        assertThat(order).containsExactly(2, 2, 3);
     }
 
     @Test

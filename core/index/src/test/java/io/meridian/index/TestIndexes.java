@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.index.IndexHost;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.engine.testing.RedisCli;
@@ -22,7 +23,12 @@ import java.util.function.Supplier;
 
 /** An engine with real indexes in a folder. Indexing and merging run on the test's thread, when a query needs them. */
 public final class TestIndexes implements AutoCloseable {
+    private static final int THREADS = 8;
+
     public final RedisCli redis;
+
+    /** That of the smallest supported heap. */
+    public final NodeBudget budget = NodeBudget.ofHeap(NodeBudget.HEAP_BYTES_MIN);
 
     private final IndexNode node;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -44,10 +50,10 @@ public final class TestIndexes implements AutoCloseable {
         this.node = new IndexNode(
                 folder,
                 models,
-                tasks::add,
-                tasks::add,
-                tasks::add,
-                tasks::add,
+                new FairQueue(tasks::add, THREADS),
+                new FairQueue(tasks::add, THREADS),
+                new FairQueue(tasks::add, THREADS),
+                new FairQueue(tasks::add, THREADS),
                 new IndexCopies.Peers() {
                     @Override
                     public Optional<String> find(Bytes request) {
@@ -61,6 +67,7 @@ public final class TestIndexes implements AutoCloseable {
                 },
                 () -> redis.nowMillis() * 1_000_000,
                 () -> System.currentTimeMillis() + age.toMillis(),
+                budget,
                 _ -> hasDiskSpace,
                 1L << 20,
                 Duration.ofSeconds(5));

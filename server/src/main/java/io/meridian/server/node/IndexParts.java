@@ -5,7 +5,9 @@ import com.google.protobuf.ByteString;
 import io.meridian.control.backup.IndexBackups;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.Replica;
+import io.meridian.index.FairQueue;
 import io.meridian.index.IndexModels;
 import io.meridian.index.IndexNode;
 import io.meridian.index.IndexedReplica;
@@ -20,7 +22,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -65,6 +66,7 @@ final class IndexParts implements AutoCloseable {
                 new OtherNodes(otherNodes),
                 clock::nanos,
                 clock::wallMillis,
+                NodeBudget.ofHeap(Runtime.getRuntime().maxMemory()),
                 hasDiskSpace,
                 QUOTA_BYTES_MIN,
                 config.timeouts().request()));
@@ -114,8 +116,9 @@ final class IndexParts implements AutoCloseable {
         }
     }
 
-    /** Its queue has at most a few tasks for each open index. */
-    private static Executor pool(String name, int threads) {
+    /** Its queue has at most a few tasks for each open index. One more thread is kept for a second database. */
+    private static FairQueue pool(String name, int threadsPerDatabase) {
+        int threads = threadsPerDatabase + 1;
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,
                 threads,
@@ -124,7 +127,7 @@ final class IndexParts implements AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name(name, 0).factory());
         pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return new FairQueue(pool, threads);
     }
 
     Indexes indexes() {

@@ -51,7 +51,7 @@ public final class Reservation implements AutoCloseable {
         if (!tryCharge(more)) {
             long bytesMax = budget.databaseBytesMax();
             throw CommandException.limit(
-                    more > bytesMax - bytes
+                    Math.max(more, STEP_BYTES) > bytesMax - drawnBytes - STEP_BYTES
                             ? "OOM the request needs more than the " + bytesMax
                                     + " bytes that this node has for one database's requests; ask for less"
                             : "BUSY this node has no memory for the request at the moment; try again, or ask for less");

@@ -4,6 +4,7 @@ package io.meridian.engine.index;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** The context of a request for a frozen collection of vectors. It needs no lock, and a graph only for speed. */
 public interface FrozenSearch {
@@ -27,6 +28,7 @@ public interface FrozenSearch {
      * Throws CommandException to refuse the query.
      *
      * @param deadline throws if the query's time is up
+     * @param memory is told the bytes of each large allocation beforehand, and throws if there is no room
      */
-    Reply run(Graph graph, Runnable deadline);
+    Reply run(Graph graph, Runnable deadline, LongConsumer memory);
 }

@@ -56,7 +56,8 @@ public final class CollectionModel implements IndexModel {
                         isWhole
                                 ? (vector, count, beam) -> near(snapshot, vector, count, beam)
                                 : FrozenSearch.Graph.NONE,
-                        snapshot::checkDeadline);
+                        snapshot::checkDeadline,
+                        snapshot.budget()::charge);
     }
 
     private List<Bytes> near(Snapshot snapshot, float[] vector, int count, int beam) {
@@ -70,7 +71,7 @@ public final class CollectionModel implements IndexModel {
                             .map(Hit::id)
                             .toList();
         } catch (CommandException _) {
-            // The vector is too large for the graph, so the search is exact.
+            // The vector is too large for the graph, or the candidates for the budget, so the search is exact.
             return List.of();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

@@ -43,10 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One Lucene index in a folder. One thread at a time changes it; any may search it. */
 public final class IndexFiles {
-    /** Limit (search): Write buffer of an index | {BUFFER_BYTES}, only while it is being indexed | It is flushed */
-    private static final long BUFFER_BYTES = 32L << 20;
-
     private final VerifyingDirectory directory;
+    private final IndexingMemory memory;
     private final SharedMerges merges;
     private final IndexWriter writer;
     private final ReaderManager readers;
@@ -68,10 +66,16 @@ public final class IndexFiles {
     public record MergeThreads(Executor small, Executor large, LongPredicate hasDiskSpace) {}
 
     /** Opens or creates an index, and verifies the checksums of its files. */
-    public IndexFiles(Path folder, List<VectorField> vectors, MergeThreads threads, LongSupplier wallMillis)
+    public IndexFiles(
+            Path folder,
+            List<VectorField> vectors,
+            MergeThreads threads,
+            IndexingMemory memory,
+            LongSupplier wallMillis)
             throws IOException {
         this.directory = new VerifyingDirectory(folder);
-        this.merges = new SharedMerges(threads);
+        this.memory = memory;
+        this.merges = new SharedMerges(threads, documents -> memory.holdGraph(documents, linksOf(vectors)));
         IndexWriter opened = null;
         try {
             opened = new IndexWriter(
@@ -86,12 +90,19 @@ public final class IndexFiles {
         }
     }
 
-    private static IndexWriterConfig config(
-            List<VectorField> vectors, LongPredicate hasDiskSpace, LongSupplier wallMillis) {
+    /** A merge builds one field's graph at a time, so the largest counts. */
+    private static int linksOf(List<VectorField> vectors) {
+        return vectors.stream().mapToInt(VectorField::links).max().orElse(0);
+    }
+
+    private IndexWriterConfig config(List<VectorField> vectors, LongPredicate hasDiskSpace, LongSupplier wallMillis) {
         Map<String, KnnVectorsFormat> formats =
                 vectors.stream().collect(Collectors.toMap(VectorField::name, GraphsInMerges::new));
         MergePolicy tiered = new TieredMergePolicy();
-        boolean hasGraphs = vectors.stream().anyMatch(field -> field.links() > 0);
+        int links = linksOf(vectors);
+        MergePolicy policy = links == 0
+                ? tiered
+                : new LinkingMergePolicy(tiered, documents -> memory.hasRoomForGraph(documents, links), wallMillis);
         return new IndexWriterConfig()
                 .setCodec(new Lucene104Codec() {
                     @Override
@@ -100,11 +111,10 @@ public final class IndexFiles {
                         return formats.getOrDefault(field, GraphsInMerges.FLAT);
                     }
                 })
-                .setMergePolicy(
-                        withinDiskSpace(hasGraphs ? new LinkingMergePolicy(tiered, wallMillis) : tiered, hasDiskSpace))
+                .setMergePolicy(withinDiskSpace(policy, hasDiskSpace))
                 // Opening a segment reads all of it. With a warmer, the merge's thread does that, not the indexer's.
                 .setMergedSegmentWarmer(_ -> {})
-                .setRAMBufferSizeMB(BUFFER_BYTES >> 20)
+                .setRAMBufferSizeMB(memory.bufferBytes() / (double) (1 << 20))
                 .setMaxFullFlushMergeWaitMillis(0)
                 .setCommitOnClose(false);
     }
@@ -190,7 +200,9 @@ public final class IndexFiles {
         fields.add(new StringField(DocumentFields.ID, term.bytes(), Field.Store.NO));
         DocumentFields.addColumn(fields, DocumentFields.ID, id);
         fields.add(new NumericDocValuesField(DocumentFields.HASH, hash));
-        writer.updateDocument(term, fields);
+        try (var _ = memory.holdDocument(fields)) {
+            writer.updateDocument(term, fields);
+        }
     }
 
     /** Shows queries all slices so far, and the results of finished merges. */

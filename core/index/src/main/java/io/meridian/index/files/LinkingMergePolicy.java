@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.apache.lucene.index.FilterMergePolicy;
 import org.apache.lucene.index.IndexWriter;
@@ -28,7 +29,10 @@ final class LinkingMergePolicy extends FilterMergePolicy {
     /** A segment is rewritten once this share of it is deleted. */
     private static final double DELETED_SHARE_MAX = 0.3;
 
-    /** The size of the largest merge, which bounds the time until the next one. */
+    /**
+     * Limit (search): Vectors in one graph | {MERGED_DOCUMENTS_MAX}, or as many as fit in half of the database's share
+     * of the node's budget for requests | The index has several graphs
+     */
     private static final int MERGED_DOCUMENTS_MAX = 1_000_000;
 
     private static final int SMALL_SEGMENTS_MAX = 6;
@@ -39,10 +43,13 @@ final class LinkingMergePolicy extends FilterMergePolicy {
      */
     private static final long PURGE_MILLIS = 86_400_000;
 
+    private final IntPredicate hasMemoryFor;
     private final LongSupplier wallMillis;
 
-    LinkingMergePolicy(MergePolicy defaults, LongSupplier wallMillis) {
+    /** @param hasMemoryFor whether the heap has room for the graph of a number of documents */
+    LinkingMergePolicy(MergePolicy defaults, IntPredicate hasMemoryFor, LongSupplier wallMillis) {
         super(defaults);
+        this.hasMemoryFor = hasMemoryFor;
         this.wallMillis = wallMillis;
     }
 
@@ -67,14 +74,22 @@ final class LinkingMergePolicy extends FilterMergePolicy {
         return merges;
     }
 
-    private static List<SegmentCommitInfo> toLink(List<SegmentCommitInfo> idle, MergeContext context)
-            throws IOException {
+    private int documentsMax() {
+        int documents = MERGED_DOCUMENTS_MAX;
+        while (documents > 4 * LINKED_DOCUMENTS_MIN && !hasMemoryFor.test(documents)) {
+            documents = documents / 4 * 3;
+        }
+        return documents;
+    }
+
+    private List<SegmentCommitInfo> toLink(List<SegmentCommitInfo> idle, MergeContext context) throws IOException {
+        int documentsMax = documentsMax();
         List<SegmentCommitInfo> chosen = new ArrayList<>();
         long documents = 0;
         for (SegmentCommitInfo segment : idle) {
             int size = segment.info.maxDoc();
             boolean isDue = !isLinked(segment) || context.numDeletesToMerge(segment) > size * DELETED_SHARE_MAX;
-            if (isDue && (chosen.isEmpty() || documents + size <= MERGED_DOCUMENTS_MAX)) {
+            if (isDue && (chosen.isEmpty() || documents + size <= documentsMax)) {
                 chosen.add(segment);
                 documents += size;
             }
@@ -84,9 +99,7 @@ final class LinkingMergePolicy extends FilterMergePolicy {
         }
         for (SegmentCommitInfo segment : idle) {
             int size = segment.info.maxDoc();
-            if (size <= SIZE_RATIO * documents
-                    && documents + size <= MERGED_DOCUMENTS_MAX
-                    && !chosen.contains(segment)) {
+            if (size <= SIZE_RATIO * documents && documents + size <= documentsMax && !chosen.contains(segment)) {
                 chosen.add(segment);
                 documents += size;
             }

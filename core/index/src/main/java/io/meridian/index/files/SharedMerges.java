@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.MergeScheduler;
 import org.apache.lucene.index.MergeTrigger;
@@ -18,12 +19,15 @@ final class SharedMerges extends MergeScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(SharedMerges.class);
 
     private final IndexFiles.MergeThreads threads;
+    private final IntFunction<IndexingMemory.Hold> memory;
     // The merges that are queued or running; the value is set by whoever starts one.
     private final Map<MergePolicy.OneMerge, AtomicBoolean> merges = new ConcurrentHashMap<>();
     private @Nullable MergeSource writer;
     private boolean isAborted;
 
-    SharedMerges(IndexFiles.MergeThreads threads) {
+    /** @param memory counts the heap for merging a number of documents */
+    SharedMerges(IndexFiles.MergeThreads threads, IntFunction<IndexingMemory.Hold> memory) {
+        this.memory = memory;
         this.threads = threads;
     }
 
@@ -47,7 +51,9 @@ final class SharedMerges extends MergeScheduler {
             return;
         }
         try {
-            source.merge(merge);
+            try (var _ = memory.apply(merge.totalNumDocs())) {
+                source.merge(merge);
+            }
             merge(source, MergeTrigger.MERGE_FINISHED);
         } catch (IOException | RuntimeException failed) {
             // The writer has closed itself, and the index notices that at its next turn.

@@ -75,21 +75,23 @@ final class Aggregation {
         });
         List<Datum> rows = run.finish();
         long total = run.total().isPresent() ? run.total().getAsLong() : matches.count();
-        return hasCursor ? pageOf(cursors.open(request, rows, total, pageRows, idleMillis)) : rowsOf(total, rows);
+        return hasCursor
+                ? pageOf(cursors.open(request, rows, total, pageRows, idleMillis, snapshot.budget()))
+                : rowsOf(total, rows);
     }
 
     /** FT.CURSOR READ. */
-    static Reply read(IndexRequest request, Cursors cursors) {
+    static Reply read(IndexRequest request, Cursors cursors, long nowNanos) {
         SearchArgs in = SearchArgs.of(request.line(), 4);
         long count = in.take("COUNT") ? in.nextCount() : 0;
         in.end();
-        return pageOf(cursors.read(request, idOf(request), count)
+        return pageOf(cursors.read(request, idOf(request), count, nowNanos)
                 .orElseThrow(() -> new CommandException("Cursor not found, id: " + idOf(request))));
     }
 
     /** FT.CURSOR DEL. */
-    static Reply delete(IndexRequest request, Cursors cursors) {
-        return cursors.delete(request, idOf(request)) ? Reply.OK : new Reply.Failure("Cursor does not exist");
+    static Reply delete(IndexRequest request, Cursors cursors, long nowNanos) {
+        return cursors.delete(request, idOf(request), nowNanos) ? Reply.OK : new Reply.Failure("Cursor does not exist");
     }
 
     private static long idOf(IndexRequest request) {

@@ -8,7 +8,7 @@ import io.meridian.engine.family.search.Attribute;
 import io.meridian.engine.family.search.SearchArgs;
 import io.meridian.index.redis.document.IndexField;
 import io.meridian.index.redis.document.Words;
-import io.meridian.index.redis.query.Budget;
+import io.meridian.index.search.QueryBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** The options HIGHLIGHT and SUMMARIZE of FT.SEARCH. */
 final class Excerpts {
     private static final int SPAN_BYTES = 32;
+
+    /** The pieces and the fragment that a sought word adds. */
+    private static final int MARK_BYTES = 128;
 
     // Null without the option, and empty for all text fields.
     private @Nullable Set<Bytes> highlighted;
@@ -78,12 +81,15 @@ final class Excerpts {
         return names != null && (names.isEmpty() || names.contains(field.name()));
     }
 
-    Bytes of(IndexField field, Bytes text, Predicate<String> isSought, Budget budget) {
+    Bytes of(IndexField field, Bytes text, Predicate<String> isSought, QueryBudget budget) {
         List<Span> words = new ArrayList<>();
+        long pieceBytes = 0;
         for (Words all = new Words(text); all.next(); ) {
-            budget.charge(SPAN_BYTES);
+            budget.chargeResults(SPAN_BYTES);
             words.add(new Span(all.start(), all.end(), isSought.test(all.word())));
+            pieceBytes += words.getLast().isSought ? MARK_BYTES : 0;
         }
+        budget.charge(pieceBytes);
         List<Bytes> pieces = new ArrayList<>();
         boolean marks = covers(highlighted, field);
         if (!covers(summarized, field) || words.isEmpty()) {
@@ -95,11 +101,14 @@ final class Excerpts {
                 pieces.add(fragment.sought > 0 ? separator : Bytes.EMPTY);
             }
         }
-        budget.release((long) SPAN_BYTES * words.size());
+        budget.chargeResults(-(long) SPAN_BYTES * words.size());
         long length = pieces.stream().mapToLong(Bytes::length).sum();
         Reply.checkBytes(length);
+        budget.charge(length);
         ByteWriter out = new ByteWriter((int) length);
         pieces.forEach(piece -> out.raw(piece.array(), piece.offset(), piece.length()));
+        // The caller charges the text that it keeps.
+        budget.charge(-pieceBytes - length);
         return out.toBytes();
     }
 

@@ -14,12 +14,12 @@ import io.meridian.index.redis.aggregate.Pipeline;
 import io.meridian.index.redis.document.Fields;
 import io.meridian.index.redis.document.Found;
 import io.meridian.index.redis.document.IndexField;
-import io.meridian.index.redis.query.Best;
-import io.meridian.index.redis.query.Budget;
 import io.meridian.index.redis.query.Matches;
 import io.meridian.index.redis.query.QueryOptions;
+import io.meridian.index.search.Best;
 import io.meridian.index.search.Hit;
 import io.meridian.index.search.Neighbours;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.search.Snapshot;
 import java.io.IOException;
 import java.util.Comparator;
@@ -163,7 +163,7 @@ final class Hybrid {
     Reply reply(Snapshot snapshot) throws IOException {
         Matches matches = withoutKnn(text, snapshot);
         Map<Bytes, Candidate> byKey = new TreeMap<>();
-        add(byKey, Part.TEXT, bestOf(matches), textWeight);
+        add(byKey, Part.TEXT, bestOf(matches, snapshot.budget()), textWeight);
         add(byKey, Part.VECTOR, nearest(snapshot), vectorWeight);
         Set<Bytes> given = new HashSet<>(yielded.values());
         given.addAll(List.of(Found.KEY, Pipeline.SCORE));
@@ -193,12 +193,12 @@ final class Hybrid {
         return matches;
     }
 
-    private List<Hit> bestOf(Matches matches) throws IOException {
+    private List<Hit> bestOf(Matches matches, QueryBudget budget) throws IOException {
         Best<Hit> best = new Best<>(
                 window,
                 Comparator.comparingDouble(Hit::score).reversed().thenComparing(Hit::id),
                 _ -> HIT_BYTES,
-                new Budget());
+                budget);
         matches.forEach(true, hit -> {
             best.offer(hit);
             return true;
@@ -229,7 +229,9 @@ final class Hybrid {
         for (Hit hit : hits) {
             hit.snapshot().checkDeadline();
             rank++;
-            Candidate candidate = byKey.computeIfAbsent(hit.id(), _ -> new Candidate(hit, new EnumMap<>(Part.class)));
+            Bytes id = hit.id();
+            hit.snapshot().budget().charge((long) HIT_BYTES + id.length());
+            Candidate candidate = byKey.computeIfAbsent(id, _ -> new Candidate(hit, new EnumMap<>(Part.class)));
             candidate.scores.put(part, hit.score());
             candidate.scores.merge(
                     Part.COMBINED, isLinear ? weight * hit.score() : 1 / (rankConstant + rank), Double::sum);

@@ -29,6 +29,11 @@ public final class RedisIndexes implements IndexModel.Factory {
         return new Model(definition, new Fields(definition), cursors);
     }
 
+    @Override
+    public void expire(long nowNanos) {
+        cursors.expire(nowNanos);
+    }
+
     private record Model(IndexDefinition definition, Fields fields, Cursors cursors) implements IndexModel {
         @Override
         public DocumentSource source(Runnable onBacklog) {
@@ -55,8 +60,10 @@ public final class RedisIndexes implements IndexModel.Factory {
                 case HYBRID -> new Hybrid(fields, line, context).reply(snapshot);
                 case INFO -> IndexReport.of(definition, fields, snapshot);
                 case TAGVALS -> TagValues.of(fields, line.bytesAt(2), snapshot);
-                case CURSOR_READ -> Aggregation.read(request, cursors);
-                case CURSOR_DEL -> Aggregation.delete(request, cursors);
+                case CURSOR_READ ->
+                    Aggregation.read(request, cursors, snapshot.budget().nanos());
+                case CURSOR_DEL ->
+                    Aggregation.delete(request, cursors, snapshot.budget().nanos());
             };
         }
     }

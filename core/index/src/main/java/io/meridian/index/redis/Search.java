@@ -13,12 +13,12 @@ import io.meridian.index.redis.document.Fields;
 import io.meridian.index.redis.document.Found;
 import io.meridian.index.redis.document.IndexField;
 import io.meridian.index.redis.document.Selector;
-import io.meridian.index.redis.query.Best;
-import io.meridian.index.redis.query.Budget;
 import io.meridian.index.redis.query.Matches;
 import io.meridian.index.redis.query.QueryOptions;
 import io.meridian.index.redis.query.Window;
+import io.meridian.index.search.Best;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.search.Snapshot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,11 +39,14 @@ final class Search {
     /** The heap of a hit or a field in a reply, without its text. */
     private static final int ITEM_BYTES = 128;
 
+    /** The maps and lists of a hit in both protocols. */
+    private static final int HIT_BYTES = 320;
+
     private final Fields fields;
     private final QueryOptions options;
     private final Matches matches;
     private final Excerpts excerpts = new Excerpts();
-    private final Budget budget = new Budget();
+    private final QueryBudget budget;
     // Null for the whole document.
     private @Nullable List<Returned> returned;
     private @Nullable Bytes sortBy;
@@ -62,6 +65,7 @@ final class Search {
 
     Search(Fields fields, Args line, QueryContext context, Snapshot snapshot) throws IOException {
         this.fields = fields;
+        this.budget = snapshot.budget();
         this.options = new QueryOptions(fields, context.dialect());
         for (SearchArgs in = SearchArgs.of(line, 3); in.hasNext(); ) {
             takeOption(in, context);
@@ -118,6 +122,7 @@ final class Search {
         List<Reply> results = new ArrayList<>();
         for (Ranked ranked : window.of(rank())) {
             ranked.hit.snapshot().checkDeadline();
+            budget.charge(HIT_BYTES);
             List<Reply> pairs = describe(ranked);
             for (int i = 1; i < pairs.size(); i += 2) {
                 flat.add(pairs.get(i));
@@ -246,7 +251,7 @@ final class Search {
 
     /** A slice is copied, so that the reply does not keep its whole document. */
     private Reply charged(Bytes text) {
-        budget.charge((long) ITEM_BYTES + text.length());
+        budget.chargeResults((long) ITEM_BYTES + text.length());
         return new Reply.Bulk(text.length() == text.array().length ? text : text.copy());
     }
 }

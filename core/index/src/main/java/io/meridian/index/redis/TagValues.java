@@ -8,7 +8,6 @@ import io.meridian.engine.family.search.Attribute;
 import io.meridian.index.document.DocumentFields;
 import io.meridian.index.redis.document.Fields;
 import io.meridian.index.redis.document.IndexField;
-import io.meridian.index.redis.query.Budget;
 import io.meridian.index.search.Snapshot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +34,7 @@ final class TagValues {
             throw new CommandException("Not a tag field");
         }
         IndexReader reader = snapshot.searcher().getIndexReader();
+        snapshot.budget().charge(reader.maxDoc() / Byte.SIZE);
         FixedBitSet present = new FixedBitSet(reader.maxDoc());
         snapshot.forEach(MatchAllDocsQuery.INSTANCE, false, hit -> {
             present.set(hit.number());
@@ -42,7 +42,7 @@ final class TagValues {
         });
         Terms dictionary = MultiTerms.getTerms(reader, field.key());
         TermsEnum terms = dictionary == null ? TermsEnum.EMPTY : dictionary.iterator();
-        Budget budget = new Budget();
+
         List<Reply> tags = new ArrayList<>();
         PostingsEnum documents = null;
         for (BytesRef term = terms.next(); term != null; term = terms.next()) {
@@ -53,7 +53,7 @@ final class TagValues {
                 document = documents.nextDoc();
             }
             if (document != DocIdSetIterator.NO_MORE_DOCS) {
-                budget.charge((long) TAG_BYTES + term.length);
+                snapshot.budget().chargeResults((long) TAG_BYTES + term.length);
                 tags.add(new Reply.Bulk(DocumentFields.copyOf(term)));
             }
         }

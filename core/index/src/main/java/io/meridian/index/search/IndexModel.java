@@ -14,6 +14,9 @@ public interface IndexModel {
     /** Creates the models of one API, or of all. */
     interface Factory {
         IndexModel of(IndexDefinition definition);
+
+        /** Frees what queries have left for their clients, once that is overdue. */
+        default void expire(long nowNanos) {}
     }
 
     /** Creates a source, which may call {@code onBacklog} on any thread to have its next slice taken soon. */

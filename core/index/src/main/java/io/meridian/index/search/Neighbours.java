@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.LongConsumer;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.KnnVectorValues;
+import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.search.BooleanClause;
 import org.apache.lucene.search.BooleanQuery;
 import org.apache.lucene.search.FieldExistsQuery;
@@ -36,11 +38,15 @@ public final class Neighbours {
 
     private static final int BEAM_MAX = 10_000;
 
+    /** A candidate in the queue of a segment, or a hit in the lists that sort it. */
+    private static final int CANDIDATE_BYTES = 96;
+
     private final Snapshot snapshot;
     private final VectorField field;
     private final float[] target;
     private final Map<Integer, Vectors> bySegment = new HashMap<>();
 
+    private final LongConsumer candidates;
     private Map<Bytes, float[]> unindexed = Map.of();
 
     private record Vectors(FloatVectorValues values, KnnVectorValues.DocIndexIterator position) {}
@@ -49,6 +55,8 @@ public final class Neighbours {
     public Neighbours(Snapshot snapshot, VectorField field, float[] vector) {
         this.snapshot = snapshot;
         this.field = field;
+        this.candidates = snapshot.budget().newPeak();
+        snapshot.budget().charge(2L * Float.BYTES * vector.length);
         this.target = field.prepared(vector);
     }
 
@@ -106,6 +114,13 @@ public final class Neighbours {
     /** Lucene scans a segment that has no graph, or few matches. */
     private List<Hit> fromGraphs(int count, int beam, Query filter) throws IOException {
         Query visible = snapshot.visible(filter);
+        // Each segment has its candidates, and one at a time its sets of the matching and the visited documents.
+        long bytes =
+                2 * QueryFootprint.setBytes(snapshot.searcher().getIndexReader().maxDoc());
+        for (LeafReaderContext leaf : snapshot.searcher().getLeafContexts()) {
+            bytes += (long) CANDIDATE_BYTES * Math.min(beam, leaf.reader().maxDoc());
+        }
+        candidates.accept(bytes);
         Query graphs = new KnnFloatVectorQuery(
                 field.name(), target, beam, visible instanceof MatchAllDocsQuery ? null : visible);
         ScoreDoc[] found = snapshot.searcher().search(graphs, beam).scoreDocs;
@@ -124,6 +139,8 @@ public final class Neighbours {
     }
 
     private List<Hit> exactly(int count, Query withVector) throws IOException {
+        candidates.accept((long) CANDIDATE_BYTES
+                * Math.min(count, snapshot.searcher().getIndexReader().maxDoc()));
         PriorityQueue<Hit> nearest = new PriorityQueue<>(nearestFirst().reversed());
         snapshot.forEach(withVector, false, hit -> {
             double distance = distanceOf(hit);

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.lucene.document.LongPoint;
@@ -34,17 +35,23 @@ import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.search.TwoPhaseIterator;
 import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An index at one moment of its replica, for one query. It has whole documents, so a query needs no lock. Expired
- * documents and those that could not be indexed never match. Methods throw CommandException once the query's time is
- * up, and never return a partial result. Not thread-safe.
+ * documents and those that could not be indexed never match. Methods throw CommandException once the query's time or
+ * memory is used up, and never return a partial result. Not thread-safe.
  */
 public final class Snapshot {
+    /** A column is copied, and JSON in it is parsed or written out again. */
+    private static final int COLUMN_COPIES = 3;
+
     private final IndexSearcher searcher;
     private final Status status;
-    private final Runnable deadline;
+    private final QueryBudget budget;
+    private final LongConsumer running;
+    private final LongConsumer reading;
     private final List<Query> hidden = new ArrayList<>();
     private final Map<ColumnKey, BinaryDocValues> columns = new HashMap<>();
     private final long nowMillis;
@@ -68,15 +75,16 @@ public final class Snapshot {
 
     private record ColumnKey(int leaf, String name) {}
 
-    /** @param deadline throws if the query must stop */
-    public Snapshot(IndexReader reader, long nowMillis, Status status, Runnable deadline) throws IOException {
+    public Snapshot(IndexReader reader, long nowMillis, Status status, QueryBudget budget) throws IOException {
         this.nowMillis = nowMillis;
         this.status = status;
-        this.deadline = deadline;
+        this.budget = budget;
+        this.running = budget.newPeak();
+        this.reading = budget.newPeak();
         this.searcher = new IndexSearcher(reader);
         searcher.setQueryCache(null);
         searcher.setTimeout(() -> {
-            deadline.run();
+            budget.checkDeadline();
             return false;
         });
         if (reader.docFreq(DocumentFields.FAILED) > 0) {
@@ -99,9 +107,13 @@ public final class Snapshot {
 
     /** Another state of the index for the same query. What that hides counts as hidden here too. */
     public Snapshot of(IndexReader reader) throws IOException {
-        Snapshot other = new Snapshot(reader, nowMillis, status, deadline);
+        Snapshot other = new Snapshot(reader, nowMillis, status, budget);
         hiddenExpiry = Math.max(hiddenExpiry, other.hiddenExpiry);
         return other;
+    }
+
+    public QueryBudget budget() {
+        return budget;
     }
 
     public Status status() {
@@ -120,17 +132,19 @@ public final class Snapshot {
 
     /** Throws if the query's time is up; call it in every long loop. It takes about 30 ns. */
     public void checkDeadline() {
-        deadline.run();
+        budget.checkDeadline();
     }
 
-    /** A query with the same scores, without the hidden documents. */
+    /** A query with the same scores, without the hidden documents. Charges the memory for running it. */
     public Query visible(Query query) {
-        if (hidden.isEmpty()) {
-            return query;
+        Query visible = query;
+        if (!hidden.isEmpty()) {
+            BooleanQuery.Builder all = new BooleanQuery.Builder().add(query, BooleanClause.Occur.MUST);
+            hidden.forEach(one -> all.add(one, BooleanClause.Occur.MUST_NOT));
+            visible = all.build();
         }
-        BooleanQuery.Builder all = new BooleanQuery.Builder().add(query, BooleanClause.Occur.MUST);
-        hidden.forEach(one -> all.add(one, BooleanClause.Occur.MUST_NOT));
-        return all.build();
+        running.accept(QueryFootprint.of(visible, searcher.getIndexReader()));
+        return visible;
     }
 
     public int count(Query query) throws IOException {
@@ -170,7 +184,7 @@ public final class Snapshot {
         DocIdSetIterator docs = test == null ? scorer.iterator() : test.approximation();
         for (int doc = docs.nextDoc(), seen = 0; doc != DocIdSetIterator.NO_MORE_DOCS; doc = docs.nextDoc()) {
             if (seen++ % 16 == 0) {
-                deadline.run();
+                budget.checkDeadline();
             }
             if ((live == null || live.get(doc))
                     && (test == null || test.matches())
@@ -197,7 +211,12 @@ public final class Snapshot {
                 values = DocValues.getBinary(leaf.reader(), name);
                 columns.put(key, values);
             }
-            return values.advanceExact(doc) ? DocumentFields.copyOf(values.binaryValue()) : null;
+            if (!values.advanceExact(doc)) {
+                return null;
+            }
+            BytesRef value = values.binaryValue();
+            reading.accept((long) COLUMN_COPIES * value.length);
+            return DocumentFields.copyOf(value);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

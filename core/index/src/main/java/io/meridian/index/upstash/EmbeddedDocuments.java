@@ -7,6 +7,7 @@ import io.meridian.index.document.Content;
 import io.meridian.index.document.DocumentFields;
 import io.meridian.index.document.EmbeddingModel;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.search.Snapshot;
 import io.meridian.index.source.DocumentSource.Change;
 import io.meridian.index.source.DocumentSource.Version;
@@ -54,7 +55,9 @@ final class EmbeddedDocuments {
     /** Holds a reference to a reader until the next call. */
     void follow(@Nullable IndexReader reader) throws IOException {
         Snapshot earlier = published;
-        published = reader == null ? null : new Snapshot(reader, 0, new Snapshot.Status(true, 1, 0, () -> 0), () -> {});
+        published = reader == null
+                ? null
+                : new Snapshot(reader, 0, new Snapshot.Status(true, 1, 0, () -> 0), QueryBudget.unlimited());
         if (reader != null) {
             reader.incRef();
         }

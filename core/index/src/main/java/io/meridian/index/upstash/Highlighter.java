@@ -18,6 +18,9 @@ import java.util.Set;
 
 /** Puts tags around the words that a filter looks for, in a copy of a document. One instance serves one query. */
 final class Highlighter {
+    /** A character of a tag in the growing text, and in the copies that are made of that. */
+    private static final int TAG_CHAR_BYTES = 6;
+
     private final QueryOptions options;
     private final Retrieval retrieval;
     private final Snapshot snapshot;
@@ -110,6 +113,8 @@ final class Highlighter {
         for (int start = marks.nextSetBit(0); start >= 0; start = marks.nextSetBit(end)) {
             tagBytes += options.openingTag.length() + options.closingTag.length();
             Reply.checkBytes(tagBytes);
+            snapshot.budget()
+                    .charge((long) TAG_CHAR_BYTES * (options.openingTag.length() + options.closingTag.length()));
             out.append(text, end, start).append(options.openingTag);
             end = marks.nextClearBit(start);
             out.append(text, start, end).append(options.closingTag);

@@ -7,6 +7,7 @@ import io.meridian.engine.family.json.document.Json;
 import io.meridian.engine.family.json.document.JsonText;
 import io.meridian.index.document.Content;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.upstash.field.IndexedFields;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,14 +16,17 @@ import org.jspecify.annotations.Nullable;
 /** Builds the reply of one SEARCH.QUERY, within the limits of a reply. */
 final class HitReplies {
     private static final Bytes ROOT = Bytes.of("$");
+    private static final int ITEM_BYTES = 96;
 
     private final IndexedFields fields;
     private final QueryOptions options;
     private final Highlighter highlighter;
+    private final QueryBudget budget;
     private long items;
     private long bytes;
 
-    HitReplies(IndexedFields fields, QueryOptions options, Highlighter highlighter) {
+    HitReplies(IndexedFields fields, QueryOptions options, Highlighter highlighter, QueryBudget budget) {
+        this.budget = budget;
         this.fields = fields;
         this.options = options;
         this.highlighter = highlighter;
@@ -78,6 +82,7 @@ final class HitReplies {
         bytes += text.length();
         Reply.checkBytes(bytes);
         Reply.checkItems(++items);
+        budget.charge((long) ITEM_BYTES + text.length());
         return new Reply.Bulk(text);
     }
 }

@@ -3,6 +3,7 @@ package io.meridian.index.upstash;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.index.search.Best;
 import io.meridian.index.search.Hit;
 import io.meridian.index.search.Snapshot;
 import io.meridian.index.upstash.field.IndexedField;
@@ -15,12 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.util.NumericUtils;
 
 /** Finds the page of hits that a SEARCH.QUERY asks for. Equal hits are ordered by id, so that pages do not overlap. */
 record Ranking(Snapshot snapshot, QueryOptions options) {
+    private static final int RANKED_BYTES = 160;
     private static final Comparator<Ranked> BY_RANK =
             Comparator.comparing(Ranked::isLast).thenComparingLong(Ranked::rank);
     private static final Comparator<Ranked> BEST_FIRST = BY_RANK.thenComparing(Ranked::id);
@@ -36,6 +37,10 @@ record Ranking(Snapshot snapshot, QueryOptions options) {
             // Extreme boosts and factors can cancel each other, and the addition turns a negative zero into zero.
             double valid = Double.isNaN(score) ? 0 : score + 0.0;
             return new Ranked(hit.withScore(valid), false, ~NumericUtils.doubleToSortableLong(valid), Bytes.EMPTY);
+        }
+
+        long memoryBytes() {
+            return RANKED_BYTES + (long) id.length();
         }
 
         Ranked withId(Bytes known) {
@@ -67,26 +72,27 @@ record Ranking(Snapshot snapshot, QueryOptions options) {
         return nearest.neighbours().nearest(count, nearest.beam(), retriever.query()).stream()
                 .map(hit -> rank(hit.withScore(Math.clamp((float) (1 - hit.score() / 2), 0, 1)))
                         .withId(hit.id()))
+                .map(this::charged)
                 .sorted(BEST_FIRST)
                 .toList();
     }
 
     private List<Ranked> best(Query query, int count) throws IOException {
-        PriorityQueue<Ranked> worstFirst = new PriorityQueue<>(BEST_FIRST.reversed());
+        Best<Ranked> best = new Best<>(count, BEST_FIRST, Ranked::memoryBytes, snapshot.budget());
         snapshot.forEach(query, options.order == null, hit -> {
             Ranked ranked = rank(hit);
-            if (worstFirst.size() < count || BY_RANK.compare(ranked, worstFirst.element()) <= 0) {
-                ranked = ranked.withId(hit.id());
-                if (worstFirst.size() < count) {
-                    worstFirst.add(ranked);
-                } else if (BEST_FIRST.compare(ranked, worstFirst.element()) < 0) {
-                    worstFirst.remove();
-                    worstFirst.add(ranked);
-                }
+            // The id is read only for a hit that may be kept.
+            if (best.mayKeep(ranked, BY_RANK)) {
+                best.offer(ranked.withId(hit.id()));
             }
             return true;
         });
-        return worstFirst.stream().sorted(BEST_FIRST).toList();
+        return best.drain();
+    }
+
+    private Ranked charged(Ranked ranked) {
+        snapshot.budget().charge(ranked.memoryBytes());
+        return ranked;
     }
 
     private Ranked rank(Hit hit) {

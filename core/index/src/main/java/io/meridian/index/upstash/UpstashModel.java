@@ -113,7 +113,8 @@ public final class UpstashModel implements IndexModel {
     private Reply query(Args line, Snapshot snapshot, Meanings meanings) throws IOException {
         QueryOptions options = new QueryOptions(new ArgReader(line, 3), fields);
         Retrieval retrieval = retrieval(line, snapshot, meanings);
-        HitReplies replies = new HitReplies(fields, options, new Highlighter(options, retrieval, snapshot));
+        HitReplies replies =
+                new HitReplies(fields, options, new Highlighter(options, retrieval, snapshot), snapshot.budget());
         return new Reply.Array(new Ranking(snapshot, options)
                 .page(retrieval).stream().map(replies::of).toList());
     }

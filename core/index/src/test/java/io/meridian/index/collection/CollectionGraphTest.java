@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.index.FrozenSearch;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.engine.testing.HeapStorage;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -57,7 +59,7 @@ class CollectionGraphTest {
             }
 
             @Override
-            public Reply run(Graph graph, Runnable deadline) {
+            public Reply run(Graph graph, Runnable deadline, LongConsumer memory) {
                 return search.run(
                         (vector, count, beam) -> {
                             List<Bytes> ids = graph.near(vector, count, beam);
@@ -67,7 +69,8 @@ class CollectionGraphTest {
                         () -> {
                             redis.pass(millisPerCheck);
                             deadline.run();
-                        });
+                        },
+                        memory);
             }
         };
         return new IndexRequest(
@@ -104,6 +107,19 @@ class CollectionGraphTest {
                         .map(id -> ((Reply.Bulk) id).bytes().toString())
                         .filter(id -> id.startsWith("id-"))
                         .toList();
+    }
+
+    @Test
+    void theHitsOfACollectionDrawFromTheBudget() {
+        IntStream.range(0, 2_001).forEach(i -> redis.run("VADD set %s id-%d NOQUANT".formatted(vector(), i)));
+        node.budget.acquire(Use.REQUESTS, 0, node.budget.databaseBytesMax());
+
+        assertThat(((Reply.Failure) redis.run("VSIM set " + vector() + " COUNT 2000 TRUTH")
+                                .reply())
+                        .line())
+                .startsWith("BUSY");
+        assertExact("VSIM set " + vector() + " TRUTH");
+        assertThat(node.budget.used(Use.QUERIES)).isZero();
     }
 
     @Test

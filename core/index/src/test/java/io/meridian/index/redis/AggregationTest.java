@@ -104,7 +104,7 @@ final class AggregationTest extends SearchFixture {
         assertThat(aggregate("*", "LOAD 1 t" + doubling.repeat(20))).contains("at most 1048576 bytes");
         String copies =
                 IntStream.range(0, 10).mapToObj(i -> " APPLY @t AS c" + i).collect(Collectors.joining());
-        assertThat(aggregate("*", "LOAD 1 t" + doubling.repeat(16) + copies)).contains("the query needs more than");
+        assertThat(aggregate("*", "LOAD 1 t" + doubling.repeat(16) + copies)).contains("needs more than");
     }
 
     private long open(String options) {

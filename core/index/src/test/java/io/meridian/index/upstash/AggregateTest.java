@@ -108,6 +108,6 @@ final class AggregateTest {
         assertThat(of("'$histogram':{'field':'n','interval':1e-9}")).isEqualTo(Errors.TOO_MANY_ITEMS.line());
         assertThat(of("'$histogram':{'field':'n','interval':1e-300}")).contains("too small");
         String ranges = "'$range':{'field':'n','ranges':[" + "{},".repeat(999) + "{}]}";
-        assertThat(of(ranges + ",'$aggs':{'r':{" + ranges + "}}")).startsWith("ERR the aggregations need more than");
+        assertThat(of(ranges + ",'$aggs':{'r':{" + ranges + "}}")).contains("needs more than");
     }
 }

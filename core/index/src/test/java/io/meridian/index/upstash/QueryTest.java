@@ -3,7 +3,9 @@ package io.meridian.index.upstash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.meridian.engine.Reply;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -172,6 +174,25 @@ final class QueryTest {
         assertThat(search.query("{}", "ORDERBY n")).isEqualTo("ERR Field 'n' is not a fast field");
         assertThat(search.query("{}", "NOCONTENT SELECT 1 t")).startsWith("ERR NOCONTENT cannot");
         assertThat(search.query("{}", "HIGHLIGHT NOCONTENT LIMIT 1")).isEqualTo("ERR syntax error");
+    }
+
+    @Test
+    void anAutomatonIsRefusedBeforeItsTableIsAllocated() {
+        create("t TEXT n I64", "{'t':'x','n':1}");
+        assertThat(search.ids("{'t':{'$regex':'.*x.?'}}")).containsExactly("a");
+        String letters = IntStream.range(0, 120)
+                .mapToObj(i -> Character.toString(0x4e00 + 67 * i))
+                .collect(Collectors.joining());
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(search.query("{'t':{'$regex':'.*[" + letters + "].{9}'}}", ""))
+                .startsWith("OOM");
+        assertThat(search.query("{'n':{'$in':[" + "1,".repeat(500_000) + "1]}}", ""))
+                .startsWith("OOM");
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(200L << 20);
+        assertThat(search.indexes().budget.used()).isZero();
     }
 
     @Test

@@ -9,9 +9,8 @@ import io.meridian.engine.keyspace.KeyspaceView;
  * @param dialect the database's default
  * @param hitsMax the largest end of a page of FT.SEARCH
  * @param rowsMax the same for FT.AGGREGATE
- * @param nowMillis the group time, by which cursors expire
  */
-public record QueryContext(Kind kind, int dialect, long hitsMax, long rowsMax, long nowMillis) {
+public record QueryContext(Kind kind, int dialect, long hitsMax, long rowsMax) {
     /** The commands that an index answers. */
     public enum Kind {
         SEARCH,
@@ -28,7 +27,6 @@ public record QueryContext(Kind kind, int dialect, long hitsMax, long rowsMax, l
                 kind,
                 (int) Setting.DEFAULT_DIALECT.numberIn(keys),
                 Setting.MAXSEARCHRESULTS.numberIn(keys),
-                Setting.MAXAGGREGATERESULTS.numberIn(keys),
-                keys.nowMillis());
+                Setting.MAXAGGREGATERESULTS.numberIn(keys));
     }
 }

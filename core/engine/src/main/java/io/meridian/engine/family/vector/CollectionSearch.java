@@ -35,11 +35,16 @@ final class CollectionSearch {
     /** The beam that stands for an exact search. */
     static final int EXACT = -1;
 
+    /** A hit in its queue and in the reply, which shares the bytes of its record. */
+    private static final int HIT_BYTES = 400;
+
     private final LongConsumer work;
+    private final LongConsumer memory;
     private final FrozenSearch.Graph graph;
     private final int beam;
 
-    private CollectionSearch(LongConsumer work, FrozenSearch.Graph graph, int beam) {
+    private CollectionSearch(LongConsumer work, LongConsumer memory, FrozenSearch.Graph graph, int beam) {
+        this.memory = memory;
         this.work = work;
         this.graph = graph;
         this.beam = beam;
@@ -58,7 +63,8 @@ final class CollectionSearch {
             int beam,
             BiFunction<V, CollectionSearch, Reply> rest) {
         if (!keys.mayDefer() || collection.recordsOf(namespace).size() <= EXACT_MAX) {
-            return rest.apply(collection, new CollectionSearch(keys::chargeWork, FrozenSearch.Graph.NONE, beam));
+            return rest.apply(
+                    collection, new CollectionSearch(keys::chargeWork, _ -> {}, FrozenSearch.Graph.NONE, beam));
         }
         @SuppressWarnings("unchecked") // A frozen copy has the type of its original.
         V frozen = (V) collection.frozen();
@@ -71,8 +77,8 @@ final class CollectionSearch {
             }
 
             @Override
-            public Reply run(Graph graph, Runnable deadline) {
-                return rest.apply(frozen, new CollectionSearch(new Timed(deadline), graph, beam));
+            public Reply run(Graph graph, Runnable deadline, LongConsumer memory) {
+                return rest.apply(frozen, new CollectionSearch(new Timed(deadline), memory, graph, beam));
             }
         };
         return IndexRequest.defer(
@@ -123,6 +129,7 @@ final class CollectionSearch {
         Rows among = collection.recordsOf(namespace);
         int most = (int) Math.min(count, among.size());
         Reply.checkItems(most);
+        memory.accept((long) HIT_BYTES * most);
         int vectorBytes = collection.vectorBytes();
         int candidatesMax =
                 graph.equals(FrozenSearch.Graph.NONE) ? 0 : Math.min(CANDIDATES_MAX, among.size() / CANDIDATE_COST);

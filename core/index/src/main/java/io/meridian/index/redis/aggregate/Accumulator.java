@@ -3,8 +3,8 @@ package io.meridian.index.redis.aggregate;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.search.expression.Datum;
-import io.meridian.index.redis.query.Best;
-import io.meridian.index.redis.query.Budget;
+import io.meridian.index.search.Best;
+import io.meridian.index.search.QueryBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -104,10 +104,10 @@ interface Accumulator {
     final class Distinct implements Accumulator {
         private final Bytes property;
         private final boolean isListed;
-        private final Budget budget;
+        private final QueryBudget budget;
         private final Set<Datum> values = new TreeSet<>();
 
-        Distinct(Bytes property, boolean isListed, Budget budget) {
+        Distinct(Bytes property, boolean isListed, QueryBudget budget) {
             this.property = property;
             this.isListed = isListed;
             this.budget = budget;
@@ -117,7 +117,7 @@ interface Accumulator {
         public void add(Row row) {
             for (Datum value : elementsOf(row.property(property))) {
                 if (values.add(value)) {
-                    budget.charge(value.memoryBytes());
+                    budget.chargeResults(value.memoryBytes());
                 }
             }
         }
@@ -132,11 +132,11 @@ interface Accumulator {
     final class Quantile implements Accumulator {
         private final Bytes property;
         private final double fraction;
-        private final Budget budget;
+        private final QueryBudget budget;
         private double[] numbers = new double[1];
         private int count;
 
-        Quantile(Bytes property, double fraction, Budget budget) {
+        Quantile(Bytes property, double fraction, QueryBudget budget) {
             this.property = property;
             this.fraction = fraction;
             this.budget = budget;
@@ -146,7 +146,7 @@ interface Accumulator {
         public void add(Row row) {
             numbersOf(row.property(property)).forEach(number -> {
                 if (count == numbers.length) {
-                    budget.charge((long) Double.BYTES * count);
+                    budget.chargeResults((long) Double.BYTES * count);
                     numbers = Arrays.copyOf(numbers, 2 * count);
                 }
                 numbers[count++] = number;
@@ -165,11 +165,11 @@ interface Accumulator {
     final class Sample implements Accumulator {
         private final Bytes property;
         private final int size;
-        private final Budget budget;
+        private final QueryBudget budget;
         private final List<Datum> kept = new ArrayList<>();
         private long seen;
 
-        Sample(Bytes property, int size, Budget budget) {
+        Sample(Bytes property, int size, QueryBudget budget) {
             this.property = property;
             this.size = size;
             this.budget = budget;
@@ -183,10 +183,11 @@ interface Accumulator {
             }
             long place = ThreadLocalRandom.current().nextLong(++seen);
             if (kept.size() < size) {
-                budget.charge(value.memoryBytes());
+                budget.chargeResults(value.memoryBytes());
                 kept.add(value);
             } else if (place < size) {
-                budget.charge(value.memoryBytes() - kept.set((int) place, value).memoryBytes());
+                budget.chargeResults(
+                        value.memoryBytes() - kept.set((int) place, value).memoryBytes());
             }
         }
 
@@ -212,7 +213,7 @@ interface Accumulator {
                 long count,
                 boolean isDistinct,
                 Function<List<Datum>, Datum> finish,
-                Budget budget) {
+                QueryBudget budget) {
             this.valueOf = valueOf;
             this.order = order;
             this.count = count;

@@ -4,19 +4,22 @@ package io.meridian.index.redis.aggregate;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.family.search.QueryContext;
+import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.family.search.expression.Datum;
 import io.meridian.engine.index.IndexDefinition;
 import io.meridian.engine.index.IndexRequest;
+import io.meridian.index.search.QueryBudget;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** The unread rows of a node's aggregations. A cursor holds rows and no snapshot of its index. Thread-safe. */
 public final class Cursors {
@@ -28,10 +31,11 @@ public final class Cursors {
 
     private static final int NODE_CURSORS_MAX = 4_096;
 
-    /** Limit (search): Rows in cursors | {DATABASE_BYTES_MAX} per database, {NODE_BYTES_MAX} per node | Refused */
+    /**
+     * Limit (search): Rows in cursors | {DATABASE_BYTES_MAX} per database, within its share of the node's budget for
+     * requests | Refused
+     */
     private static final long DATABASE_BYTES_MAX = 64L << 20;
-
-    private static final long NODE_BYTES_MAX = 256L << 20;
 
     /** Limit (search): Idle time of a cursor | {IDLE_MILLIS_MAX}, or less with {@code MAXIDLE} | It is deleted */
     private static final long IDLE_MILLIS_MAX = 300_000;
@@ -58,51 +62,55 @@ public final class Cursors {
         final Args line;
         final Queue<Datum> rows;
         final long total;
-        final long idleMillis;
+        final long idleNanos;
+        final Reservation memory;
         long pageRows;
-        long bytes;
-        long usedMillis;
+        long usedNanos;
 
-        Cursor(IndexRequest request, List<Datum> rows, long total, long pageRows, long idleMillis) {
+        Cursor(IndexRequest request, List<Datum> rows, long total, long idleMillis, QueryBudget budget) {
             this.owner = Owner.of(request);
             this.line = request.line();
             this.rows = new ArrayDeque<>(rows);
             this.total = total;
-            this.pageRows = pageRows;
-            this.idleMillis = Math.min(idleMillis, IDLE_MILLIS_MAX);
-            this.bytes = line.heapBytes()
-                    + rows.stream().mapToLong(Datum::memoryBytes).sum();
+            this.idleNanos = TimeUnit.MILLISECONDS.toNanos(Math.min(idleMillis, IDLE_MILLIS_MAX));
+            this.usedNanos = budget.nanos();
+            this.memory = budget.keepInCursor(line.heapBytes()
+                    + rows.stream().mapToLong(Datum::memoryBytes).sum());
         }
 
-        List<Datum> nextPage(long nowMillis) {
+        List<Datum> nextPage() {
             List<Datum> page = new ArrayList<>();
             while (page.size() < pageRows && !rows.isEmpty()) {
                 page.add(rows.remove());
-                bytes -= page.getLast().memoryBytes();
+                memory.release(page.getLast().memoryBytes());
             }
-            usedMillis = nowMillis;
             return page;
         }
     }
 
     /** Returns the first page, and keeps the other rows. Throws if there is no room for them. */
-    public Page open(IndexRequest request, List<Datum> rows, long total, long pageRows, long idleMillis) {
-        Cursor cursor = new Cursor(request, rows, total, pageRows, idleMillis);
-        List<Datum> page = cursor.nextPage(nowOf(request));
-        return new Page(page, total, cursor.rows.isEmpty() ? 0 : keep(cursor));
+    public Page open(
+            IndexRequest request, List<Datum> rows, long total, long pageRows, long idleMillis, QueryBudget budget) {
+        if (rows.size() <= pageRows) {
+            return new Page(rows, total, 0);
+        }
+        // The router may run one command again, and then has discarded the first answer.
+        close(other -> other.line.equals(request.line()));
+        expire(budget.nanos());
+        Cursor cursor = new Cursor(request, rows.subList((int) pageRows, rows.size()), total, idleMillis, budget);
+        cursor.pageRows = pageRows;
+        return new Page(rows.subList(0, (int) pageRows), total, keep(cursor));
     }
 
     private synchronized long keep(Cursor cursor) {
-        expire(cursor.usedMillis);
-        // The router may run one command again, and then has discarded the first answer.
-        byId.values().removeIf(other -> other.line.equals(cursor.line));
         List<Cursor> own = byId.values().stream()
                 .filter(other -> other.owner.database == cursor.owner.database)
                 .toList();
         if (own.size() >= DATABASE_CURSORS_MAX
                 || byId.size() >= NODE_CURSORS_MAX
-                || bytesOf(own) + cursor.bytes > DATABASE_BYTES_MAX
-                || bytesOf(byId.values()) + cursor.bytes > NODE_BYTES_MAX) {
+                || own.stream().mapToLong(other -> other.memory.bytes()).sum() + cursor.memory.bytes()
+                        > DATABASE_BYTES_MAX) {
+            cursor.memory.close();
             throw CommandException.limit("ERR too many cursors, or rows in them; read or delete the open ones");
         }
         long id;
@@ -112,41 +120,47 @@ public final class Cursors {
         return id;
     }
 
-    private static long bytesOf(Collection<Cursor> cursors) {
-        return cursors.stream().mapToLong(cursor -> cursor.bytes).sum();
-    }
-
     /**
      * The next page; empty if the request's index has no such cursor.
      *
      * @param pageRows 0 for as many as before
      */
-    public synchronized Optional<Page> read(IndexRequest request, long id, long pageRows) {
-        return find(request, id).map(cursor -> {
+    public synchronized Optional<Page> read(IndexRequest request, long id, long pageRows, long nowNanos) {
+        return find(request, id, nowNanos).map(cursor -> {
             cursor.pageRows = pageRows > 0 ? pageRows : cursor.pageRows;
-            List<Datum> page = cursor.nextPage(nowOf(request));
+            cursor.usedNanos = nowNanos;
+            List<Datum> page = cursor.nextPage();
             if (cursor.rows.isEmpty()) {
-                byId.remove(id);
+                close(cursor::equals);
             }
             return new Page(page, cursor.total, cursor.rows.isEmpty() ? 0 : id);
         });
     }
 
     /** Returns whether the request's index had the cursor. */
-    public synchronized boolean delete(IndexRequest request, long id) {
-        return find(request, id).isPresent() && byId.remove(id) != null;
+    public synchronized boolean delete(IndexRequest request, long id, long nowNanos) {
+        Optional<Cursor> found = find(request, id, nowNanos);
+        found.ifPresent(cursor -> close(cursor::equals));
+        return found.isPresent();
     }
 
-    private Optional<Cursor> find(IndexRequest request, long id) {
-        expire(nowOf(request));
+    private Optional<Cursor> find(IndexRequest request, long id, long nowNanos) {
+        expire(nowNanos);
         return Optional.ofNullable(byId.get(id)).filter(cursor -> cursor.owner.equals(Owner.of(request)));
     }
 
-    private void expire(long nowMillis) {
-        byId.values().removeIf(cursor -> nowMillis - cursor.usedMillis > cursor.idleMillis);
+    /** Deletes the cursors that have been idle for too long. */
+    public void expire(long nowNanos) {
+        close(cursor -> nowNanos - cursor.usedNanos > cursor.idleNanos);
     }
 
-    private static long nowOf(IndexRequest request) {
-        return ((QueryContext) request.context()).nowMillis();
+    private synchronized void close(Predicate<Cursor> which) {
+        for (Iterator<Cursor> all = byId.values().iterator(); all.hasNext(); ) {
+            Cursor cursor = all.next();
+            if (which.test(cursor)) {
+                all.remove();
+                cursor.memory.close();
+            }
+        }
     }
 }

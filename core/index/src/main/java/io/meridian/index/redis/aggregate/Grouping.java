@@ -3,11 +3,12 @@ package io.meridian.index.redis.aggregate;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.search.expression.Datum;
-import io.meridian.index.redis.query.Budget;
+import io.meridian.index.search.QueryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /** A running GROUPBY. A row whose property is a list joins the group of each element. Groups leave in order. */
 final class Grouping implements Sink {
@@ -16,16 +17,16 @@ final class Grouping implements Sink {
 
     private final List<Bytes> keys;
     private final List<Reducer> reducers;
-    private final Budget budget;
-    private final Runnable deadline;
+    private final QueryBudget budget;
+    private final LongConsumer passing;
     private final Sink next;
     private final TreeMap<Datum, List<Accumulator>> groups = new TreeMap<>();
 
-    Grouping(List<Bytes> keys, List<Reducer> reducers, Budget budget, Runnable deadline, Sink next) {
+    Grouping(List<Bytes> keys, List<Reducer> reducers, QueryBudget budget, Sink next) {
         this.keys = keys;
         this.reducers = reducers;
         this.budget = budget;
-        this.deadline = deadline;
+        this.passing = budget.newPeak();
         this.next = next;
     }
 
@@ -46,7 +47,7 @@ final class Grouping implements Sink {
                 ? List.of(value)
                 : value.items().isEmpty() ? List.of(Datum.Null.VALUE) : value.items();
         for (Datum choice : choices) {
-            deadline.run();
+            budget.checkDeadline();
             chosen.add(choice);
             add(row, chosen);
             chosen.removeLast();
@@ -54,7 +55,7 @@ final class Grouping implements Sink {
     }
 
     private List<Accumulator> newGroup(Datum key) {
-        budget.charge(bytesOf(key));
+        budget.chargeResults(bytesOf(key));
         return reducers.stream().map(reducer -> reducer.start().apply(budget)).toList();
     }
 
@@ -65,10 +66,10 @@ final class Grouping implements Sink {
     @Override
     public void flush() {
         for (boolean isWanted = true; isWanted && !groups.isEmpty(); ) {
-            deadline.run();
+            budget.checkDeadline();
             Map.Entry<Datum, List<Accumulator>> group = groups.pollFirstEntry();
-            budget.release(bytesOf(group.getKey()));
-            Row row = new Row(deadline);
+            budget.chargeResults(-bytesOf(group.getKey()));
+            Row row = new Row(budget, passing);
             for (int i = 0; i < keys.size(); i++) {
                 row.put(keys.get(i), group.getKey().items().get(i));
             }

@@ -8,11 +8,11 @@ import io.meridian.engine.family.search.expression.Datum;
 import io.meridian.engine.family.search.expression.Expression;
 import io.meridian.engine.family.search.expression.ExpressionParser;
 import io.meridian.index.redis.document.Fields;
-import io.meridian.index.redis.query.Budget;
 import io.meridian.index.redis.query.Matches;
 import io.meridian.index.redis.query.QueryOptions;
 import io.meridian.index.redis.query.Window;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.search.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** The loads and steps of one command, which turn hits into rows. */
@@ -29,6 +30,12 @@ public final class Pipeline {
 
     /** Limit (search): Steps of an aggregation | {STEPS_MAX} | Refused */
     private static final int STEPS_MAX = 128;
+
+    /** A row, a name or a value in the reply, which shares their texts. */
+    private static final int REPLY_BYTES = 48;
+
+    private static final int OPERAND_BYTES = 128;
+    private static final int EXPRESSION_BYTES_MAX = 64 << 10;
 
     private final QueryOptions options;
     private final Properties properties;
@@ -89,7 +96,8 @@ public final class Pipeline {
         private final Matches matches;
         private final Snapshot snapshot;
         private final boolean returnsAll;
-        private final Budget budget = new Budget();
+        private final QueryBudget budget;
+        private final LongConsumer passing;
         private final List<Datum> rows = new ArrayList<>();
         private final List<Sink> sinks = new ArrayList<>();
         // The last step that decides the total; negative if the hits do.
@@ -100,6 +108,8 @@ public final class Pipeline {
             this.matches = matches;
             this.snapshot = snapshot;
             this.returnsAll = returnsAll;
+            this.budget = snapshot.budget();
+            this.passing = budget.newPeak();
             for (int i = 0; i < steps.size(); i++) {
                 if (steps.get(i) instanceof Step.Group || steps.get(i) instanceof Step.Filter) {
                     countedStep = i;
@@ -108,7 +118,8 @@ public final class Pipeline {
             }
             sinks.add(row -> {
                 Datum record = row.record(row.names());
-                budget.charge(record.memoryBytes());
+                budget.chargeResults(record.memoryBytes());
+                budget.charge(REPLY_BYTES * (2L + record.items().size()));
                 return rows.add(record);
             });
         }
@@ -124,8 +135,7 @@ public final class Pipeline {
             Sink next = row -> pass(index, row);
             return switch (steps.get(index)) {
                 case Step.Apply(Bytes text, Bytes name) -> {
-                    Expression expression =
-                            ExpressionParser.parse(text, options.parameters(), properties::requireLoaded);
+                    Expression expression = parse(text);
                     properties.add(List.of(name));
                     yield row -> {
                         row.put(name, expression.on(row));
@@ -133,7 +143,7 @@ public final class Pipeline {
                     };
                 }
                 case Step.Filter(Bytes text) -> {
-                    Expression test = ExpressionParser.parse(text, options.parameters(), properties::requireLoaded);
+                    Expression test = parse(text);
                     yield row -> !test.on(row).isTrue() || next.accept(row);
                 }
                 case Step.Group(List<Bytes> keys, List<Reducer> reducers) -> {
@@ -142,7 +152,7 @@ public final class Pipeline {
                     properties.regroup(
                             Stream.concat(keys.stream(), reducers.stream().map(Reducer::name))
                                     .toList());
-                    yield new Grouping(keys, reducers, budget, snapshot::checkDeadline, next);
+                    yield new Grouping(keys, reducers, budget, next);
                 }
                 case Step.Sort(RowOrder order, long max) -> {
                     order.names().forEach(properties::require);
@@ -153,6 +163,11 @@ public final class Pipeline {
                     yield row -> seen[0]++ < window.offset() || (seen[0] <= window.end() && next.accept(row));
                 }
             };
+        }
+
+        private Expression parse(Bytes text) {
+            budget.charge(Math.min(EXPRESSION_BYTES_MAX, (long) text.length() * OPERAND_BYTES));
+            return ExpressionParser.parse(text, options.parameters(), properties::requireLoaded);
         }
 
         /** How many rows a SORTBY must keep. */
@@ -170,7 +185,7 @@ public final class Pipeline {
 
         /** Adds a hit with its given properties; returns whether further hits are wanted. */
         public boolean accept(Hit hit, Map<Bytes, Datum> given) {
-            Row row = new Row(hit, matches);
+            Row row = new Row(hit, matches, passing);
             given.forEach(row::put);
             properties.fill(row, hit);
             return sinks.getFirst().accept(row);

@@ -6,8 +6,8 @@ import io.meridian.engine.Casing;
 import io.meridian.engine.family.search.SearchArgs;
 import io.meridian.engine.family.search.expression.Datum;
 import io.meridian.index.redis.document.Fields;
-import io.meridian.index.redis.query.Budget;
 import io.meridian.index.redis.query.Window;
+import io.meridian.index.search.QueryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param inputs the properties that it reads
  * @param start creates its state for one group
  */
-record Reducer(Bytes name, List<Bytes> inputs, Function<Budget, Accumulator> start) {
+record Reducer(Bytes name, List<Bytes> inputs, Function<QueryBudget, Accumulator> start) {
     /** Limit (search): Size of a {@code RANDOM_SAMPLE} | {SAMPLE_MAX} | Refused */
     private static final int SAMPLE_MAX = 1_000;
 
@@ -47,7 +47,7 @@ record Reducer(Bytes name, List<Bytes> inputs, Function<Budget, Accumulator> sta
         Bytes name = line.take("AS") ? line.next() : defaultName(kind, arguments);
         SearchArgs in = new SearchArgs(arguments, kind.name());
         List<Bytes> inputs = new ArrayList<>();
-        Function<Budget, Accumulator> start = parse(kind, in, inputs);
+        Function<QueryBudget, Accumulator> start = parse(kind, in, inputs);
         in.end();
         return new Reducer(name, inputs, start);
     }
@@ -58,7 +58,7 @@ record Reducer(Bytes name, List<Bytes> inputs, Function<Budget, Accumulator> sta
         return Bytes.of(Casing.lower("__generated_alias" + kind + listed));
     }
 
-    private static Function<Budget, Accumulator> parse(Kind kind, SearchArgs in, List<Bytes> inputs) {
+    private static Function<QueryBudget, Accumulator> parse(Kind kind, SearchArgs in, List<Bytes> inputs) {
         Bytes property = kind == Kind.COUNT || kind == Kind.COLLECT ? Bytes.EMPTY : input(in.next(), inputs);
         return switch (kind) {
             case COUNT -> _ -> new Accumulator.Count();
@@ -97,7 +97,7 @@ record Reducer(Bytes name, List<Bytes> inputs, Function<Budget, Accumulator> sta
         return inputs.getLast();
     }
 
-    private static Function<Budget, Accumulator> collect(SearchArgs in, List<Bytes> inputs) {
+    private static Function<QueryBudget, Accumulator> collect(SearchArgs in, List<Bytes> inputs) {
         if (!in.take("FIELDS")) {
             throw in.bad("Expected FIELDS");
         }

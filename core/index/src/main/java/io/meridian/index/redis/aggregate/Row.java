@@ -5,15 +5,16 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.family.search.expression.Datum;
 import io.meridian.engine.family.search.expression.Expression;
-import io.meridian.index.redis.query.Budget;
 import io.meridian.index.redis.query.Matches;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The properties of a document or a group on their way through a pipeline. */
@@ -27,21 +28,24 @@ final class Row implements Expression.Scope {
     private static final int ROW_BYTES = 160;
 
     private final Map<Bytes, Datum> values = new LinkedHashMap<>();
-    private final Runnable deadline;
+    private final QueryBudget budget;
+    private final LongConsumer growth;
     private final @Nullable Hit hit;
     private final @Nullable Matches matches;
     private long bytes = ROW_BYTES;
 
-    /** The row of a group. */
-    Row(Runnable deadline) {
-        this.deadline = deadline;
+    /** The row of a group; {@code growth} receives its size. */
+    Row(QueryBudget budget, LongConsumer growth) {
+        this.budget = budget;
+        this.growth = growth;
         this.hit = null;
         this.matches = null;
     }
 
     /** The row of a document. */
-    Row(Hit hit, Matches matches) {
-        this.deadline = hit.snapshot()::checkDeadline;
+    Row(Hit hit, Matches matches, LongConsumer growth) {
+        this.budget = hit.snapshot().budget();
+        this.growth = growth;
         this.hit = hit;
         this.matches = matches;
     }
@@ -54,7 +58,7 @@ final class Row implements Expression.Scope {
 
     @Override
     public Datum property(Bytes name) {
-        deadline.run();
+        budget.checkDeadline();
         return values.getOrDefault(name, Datum.Null.VALUE);
     }
 
@@ -72,7 +76,8 @@ final class Row implements Expression.Scope {
     void put(Bytes name, Datum value) {
         Datum replaced = values.put(name, value);
         bytes += value.memoryBytes() + (replaced == null ? name.length() : -replaced.memoryBytes());
-        Budget.check(bytes);
+        QueryBudget.checkResults(bytes);
+        growth.accept(bytes);
     }
 
     long memoryBytes() {

@@ -5,8 +5,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.family.search.SearchArgs;
 import io.meridian.engine.family.search.expression.Datum;
 import io.meridian.index.redis.document.Fields;
-import io.meridian.index.redis.query.Best;
-import io.meridian.index.redis.query.Budget;
+import io.meridian.index.search.Best;
+import io.meridian.index.search.QueryBudget;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +36,7 @@ record RowOrder(List<By> keys) {
         return keys.stream().map(By::name).toList();
     }
 
-    <T> Best<Keyed<T>> best(long count, Budget budget) {
+    <T> Best<Keyed<T>> best(long count, QueryBudget budget) {
         return new Best<>(count, this::compare, Keyed::bytes, budget);
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.index.redis.aggregate;
 
-import io.meridian.index.redis.query.Best;
+import io.meridian.index.search.Best;
 
 /** A running SORTBY. */
 final class Sorting implements Sink {

@@ -20,6 +20,10 @@ record FieldClauses(QueryText in, QueryOptions options, Snapshot snapshot) {
     /** Limit (search): Tags in one pair of braces | {TAGS_MAX} | Refused */
     private static final int TAGS_MAX = 100_000;
 
+    /** A tag as a string and as a term. */
+    private static final int TAG_BYTES = 160;
+
+    private static final int TAG_CHAR_BYTES = 4;
     private static final int CIRCLE_OPERANDS = 4;
     private static final Bytes LOWEST = Bytes.of("-inf");
     private static final Bytes HIGHEST = Bytes.of("inf");
@@ -72,7 +76,7 @@ record FieldClauses(QueryText in, QueryOptions options, Snapshot snapshot) {
         var _ = in.peek();
         if (in.isAt("w'") && in.takeHere("w")) {
             String pattern = pattern();
-            return field -> new Spelling.Wildcard(field.folded(pattern));
+            return field -> new Spelling.Wildcard(folded(field, pattern));
         }
         boolean isOpenBefore = in.takeHere("*");
         Bytes tag;
@@ -91,15 +95,21 @@ record FieldClauses(QueryText in, QueryOptions options, Snapshot snapshot) {
             if (tag.isEmpty()) {
                 requireEmptyIndexed(List.of(field));
             }
-            return Spelling.part(field.folded(tag.toString().strip()), isOpenBefore, isOpenAfter);
+            return Spelling.part(folded(field, tag.toString().strip()), isOpenBefore, isOpenAfter);
         };
+    }
+
+    /** Each named field gets its own copy of each tag. */
+    private String folded(IndexField field, String tag) {
+        snapshot.budget().charge(TAG_BYTES + (long) TAG_CHAR_BYTES * tag.length());
+        return field.folded(tag);
     }
 
     /** Consumes the quoted part of {@code w'a?c*'}, which may be a parameter. */
     String pattern() {
         Bytes pattern = in.quoted();
         boolean isParameter = pattern.startsWith(Bytes.of("$"));
-        return (isParameter ? options.parameter(pattern.slice(1, pattern.length())) : pattern).toString();
+        return (isParameter ? in.parameter(pattern.slice(1, pattern.length())) : pattern).toString();
     }
 
     static void requireEmptyIndexed(List<IndexField> fields) {
@@ -137,7 +147,7 @@ record FieldClauses(QueryText in, QueryOptions options, Snapshot snapshot) {
     /** Consumes the parameter that has a vector. */
     Bytes blob() {
         in.expect("$");
-        return options.parameter(in.word());
+        return in.parameter(in.word());
     }
 
     private static Bytes open(Bytes bound) {

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The documents that a query finds in a snapshot, with their scores and distances. */
 public final class Matches {
+    /** An entry in the map of the neighbours' scores. */
+    private static final int SCORE_BYTES = 80;
+
     private final QueryOptions options;
     private final Snapshot snapshot;
     private final QueryParser.Parsed parsed;
@@ -95,6 +98,7 @@ public final class Matches {
     /** The scores of some matches, by their numbers. */
     private Map<Integer, Float> relevanceOf(List<Hit> hits) throws IOException {
         Weight weight = snapshot.searcher().createWeight(query, ScoreMode.COMPLETE, 1);
+        snapshot.budget().charge((long) SCORE_BYTES * hits.size());
         Map<Integer, Float> scores = new HashMap<>();
         Scorer scorer = null;
         int segment = -1;

@@ -5,6 +5,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.family.search.Attribute;
 import io.meridian.index.redis.document.IndexField;
 import io.meridian.index.redis.document.Stemmer;
+import io.meridian.index.search.AutomatonFootprint;
 import io.meridian.index.search.Neighbours;
 import io.meridian.index.search.Snapshot;
 import io.meridian.index.search.TestedQuery;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.apache.lucene.index.MultiTerms;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.index.Terms;
@@ -25,12 +27,12 @@ import org.apache.lucene.search.ConstantScoreQuery;
 import org.apache.lucene.search.DisjunctionMaxQuery;
 import org.apache.lucene.search.MatchAllDocsQuery;
 import org.apache.lucene.search.PhraseQuery;
-import org.apache.lucene.search.PrefixQuery;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.SynonymQuery;
 import org.apache.lucene.search.TermInSetQuery;
 import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.automaton.Automaton;
 import org.apache.lucene.util.automaton.CompiledAutomaton;
 import org.apache.lucene.util.automaton.LevenshteinAutomata;
 
@@ -48,8 +50,15 @@ final class QueryCompiler {
     /** Keeps the product of nested weights finite. */
     private static final double WEIGHT_MAX = 1e12;
 
+    /** Few words are as long as a longer fuzzy term, so testing each costs less than compiling its automaton. */
+    private static final int AUTOMATON_CHARS_MAX = 24;
+
+    /** A word that a pattern has matched, in its list and in the query for it. */
+    private static final int TERM_BYTES = 128;
+
     private final QueryOptions options;
     private final Snapshot snapshot;
+    private final LongConsumer compiling;
     private int expansions;
 
     /** What the enclosing parts have set. */
@@ -58,6 +67,7 @@ final class QueryCompiler {
     private QueryCompiler(QueryOptions options, Snapshot snapshot) {
         this.options = options;
         this.snapshot = snapshot;
+        this.compiling = snapshot.budget().newPeak();
     }
 
     static Query compile(Node root, QueryOptions options, Snapshot snapshot) throws IOException {
@@ -157,13 +167,18 @@ final class QueryCompiler {
     private Query tags(Node.Tags node) throws IOException {
         String key = node.field().key();
         List<BytesRef> terms = new ArrayList<>();
-        List<Query> queries = new ArrayList<>();
+        List<String> prefixes = new ArrayList<>();
         for (Spelling tag : node.tags()) {
+            snapshot.checkDeadline();
             switch (tag) {
                 case Spelling.Exact(String text) -> terms.add(IndexField.termOf(text));
-                case Spelling.Prefix(String text) -> queries.add(new PrefixQuery(new Term(key, text)));
+                case Spelling.Prefix(String text) -> prefixes.add(text);
                 default -> terms.addAll(expand(key, tag));
             }
+        }
+        List<Query> queries = new ArrayList<>();
+        if (!prefixes.isEmpty()) {
+            queries.add(new PrefixesQuery(key, prefixes));
         }
         if (!terms.isEmpty()) {
             queries.add(
@@ -187,7 +202,7 @@ final class QueryCompiler {
                 };
         if (terms.size() > SCORED_WORDS_MAX) {
             return spelling instanceof Spelling.Prefix(String text)
-                    ? new PrefixQuery(new Term(field.key(), text))
+                    ? new PrefixesQuery(field.key(), List.of(text))
                     : new TermInSetQuery(field.key(), terms);
         }
         SynonymQuery.Builder synonyms = new SynonymQuery.Builder(field.key());
@@ -202,10 +217,11 @@ final class QueryCompiler {
         if (dictionary == null) {
             return found;
         }
-        TermsEnum candidates = candidates(dictionary, pattern);
+        TermsEnum candidates = candidates(key, dictionary, pattern);
         for (BytesRef term = candidates.next(); term != null && !Stemmer.isStem(term); term = candidates.next()) {
             snapshot.checkDeadline();
             if (pattern.matches(new String(term.bytes, term.offset, term.length, StandardCharsets.UTF_8))) {
+                snapshot.budget().charge(TERM_BYTES + 2L * term.length);
                 found.add(BytesRef.deepCopyOf(term));
                 if (pattern instanceof Spelling.Prefix) {
                     if (found.size() > SCORED_WORDS_MAX) {
@@ -220,16 +236,17 @@ final class QueryCompiler {
         return found;
     }
 
-    private static TermsEnum candidates(Terms dictionary, Spelling pattern) throws IOException {
-        return switch (pattern) {
-            case Spelling.Prefix(String text) ->
-                new CompiledAutomaton(PrefixQuery.toAutomaton(new BytesRef(text)), false, true, true)
-                        .getTermsEnum(dictionary);
-            case Spelling.Fuzzy(String text, int edits)
-            when edits <= LevenshteinAutomata.MAXIMUM_SUPPORTED_DISTANCE ->
-                new CompiledAutomaton(new LevenshteinAutomata(text, false).toAutomaton(edits), true, false)
-                        .getTermsEnum(dictionary);
-            default -> dictionary.iterator();
-        };
+    private TermsEnum candidates(String key, Terms dictionary, Spelling pattern) throws IOException {
+        if (pattern instanceof Spelling.Prefix(String text)) {
+            return new PrefixesQuery(key, List.of(text)).getTermsEnum(dictionary);
+        }
+        if (pattern instanceof Spelling.Fuzzy(String text, int edits)
+                && edits <= LevenshteinAutomata.MAXIMUM_SUPPORTED_DISTANCE
+                && text.length() <= AUTOMATON_CHARS_MAX) {
+            Automaton near = new LevenshteinAutomata(text, false).toAutomaton(edits);
+            compiling.accept(AutomatonFootprint.ofBytes(near));
+            return new CompiledAutomaton(near, true, false).getTermsEnum(dictionary);
+        }
+        return dictionary.iterator();
     }
 }

@@ -62,7 +62,7 @@ final class QueryParser {
     record Parsed(Node root, Optional<Knn> knn, Map<Bytes, Neighbours> distances) {}
 
     private QueryParser(Bytes text, QueryOptions options, Snapshot snapshot) {
-        this.in = new QueryText(text, options);
+        this.in = new QueryText(text, options, snapshot.budget());
         this.options = options;
         this.clauses = new FieldClauses(in, options, snapshot);
         this.stemmer = new Stemmer(options.language);

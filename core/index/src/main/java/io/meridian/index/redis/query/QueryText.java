@@ -6,6 +6,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.family.search.SearchArgs;
 import io.meridian.index.redis.document.Words;
+import io.meridian.index.search.QueryBudget;
 
 /** A position in the text of a query, and the tokens that can be read there. */
 final class QueryText {
@@ -14,11 +15,18 @@ final class QueryText {
 
     private static final int QUOTED_BYTES = 20;
 
+    /** The objects for one word or operand. Its text is copied, decoded and converted to lower case besides. */
+    private static final int TOKEN_BYTES = 96;
+
+    private static final int TOKEN_COPIES = 3;
+
     private final Bytes text;
     private final QueryOptions options;
+    private final QueryBudget budget;
     private int at;
 
-    QueryText(Bytes text, QueryOptions options) {
+    QueryText(Bytes text, QueryOptions options, QueryBudget budget) {
+        this.budget = budget;
         this.text = text;
         this.options = options;
     }
@@ -113,12 +121,12 @@ final class QueryText {
         }
         int start = at;
         at = Words.endOf(text, at);
-        return Words.unescaped(text.slice(start, at));
+        return Words.unescaped(charged(text.slice(start, at)));
     }
 
     /** Consumes a word or a parameter. */
     Bytes wordOrParameter() {
-        return takeHere("$") ? options.parameter(word()) : word();
+        return takeHere("$") ? parameter(word()) : word();
     }
 
     /** Consumes the name of a field, which may also have dots and dollar signs. */
@@ -130,7 +138,7 @@ final class QueryText {
         if (at == start) {
             throw error("Syntax error");
         }
-        return Words.unescaped(text.slice(start, at));
+        return Words.unescaped(charged(text.slice(start, at)));
     }
 
     /** Consumes what lies between the quote at the position and the next one, and returns it with its escapes. */
@@ -139,7 +147,7 @@ final class QueryText {
         if (end < 0) {
             throw error("Syntax error");
         }
-        Bytes content = text.slice(at + 1, end);
+        Bytes content = charged(text.slice(at + 1, end));
         at = end + 1;
         return content;
     }
@@ -161,7 +169,7 @@ final class QueryText {
             at = Math.min(text.length(), at + (current() == '\\' ? 2 : 1));
             end = isSpace ? end : at;
         }
-        return text.slice(start, end);
+        return charged(text.slice(start, end));
     }
 
     /** Consumes an operand of a range or an attribute: a literal, or a parameter that may have a sign. */
@@ -169,7 +177,7 @@ final class QueryText {
         var _ = peek();
         boolean isNegated = takeHere("-$");
         if (isNegated || takeHere("+$") || takeHere("$")) {
-            Bytes value = options.parameter(word());
+            Bytes value = parameter(word());
             return isNegated ? Bytes.of(Numbers.format(-Ranges.numberOf(value))) : value;
         }
         Bytes literal = until(" \t\r\n,;|()[]{}=");
@@ -177,6 +185,16 @@ final class QueryText {
             throw error("Syntax error");
         }
         return Words.unescaped(literal);
+    }
+
+    /** The value of a parameter. Each use is charged, because a short query can repeat a long value. */
+    Bytes parameter(Bytes name) {
+        return charged(options.parameter(name));
+    }
+
+    private Bytes charged(Bytes token) {
+        budget.charge(TOKEN_BYTES + (long) TOKEN_COPIES * token.length());
+        return token;
     }
 
     /** An error at the position. */

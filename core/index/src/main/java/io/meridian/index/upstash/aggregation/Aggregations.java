@@ -4,6 +4,7 @@ package io.meridian.index.upstash.aggregation;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.search.Snapshot;
 import io.meridian.index.upstash.field.IndexedFields;
 import io.meridian.index.upstash.filter.Argument;
@@ -24,16 +25,22 @@ public final class Aggregations {
     /** Limit (search): Name of an aggregation or of a range | {NAME_BYTES_MAX} | Refused */
     static final int NAME_BYTES_MAX = 256;
 
+    /** About the size of a collector, or of an entry of a map. */
+    static final int OBJECT_BYTES = 96;
+
     /** The names that a bucket's reply may have itself. */
     private static final Set<String> RESERVED = Set.of("key", "keyAsString", "docCount", "from", "to");
 
     private final Map<Bytes, Aggregation> byName = new LinkedHashMap<>();
     private final IndexedFields fields;
-    private final Budget budget;
+    private final QueryBudget budget;
+    private final ReplyMaps maps;
 
-    private Aggregations(List<Argument> named, boolean isNested, IndexedFields fields, Budget budget) {
+    private Aggregations(
+            List<Argument> named, boolean isNested, IndexedFields fields, QueryBudget budget, ReplyMaps maps) {
         this.fields = fields;
         this.budget = budget;
+        this.maps = maps;
         for (Argument one : named) {
             if (byName.size() == NAMED_MAX) {
                 throw one.refusal("more than " + NAMED_MAX + " aggregations");
@@ -47,14 +54,16 @@ public final class Aggregations {
 
     /** Aggregates the matches of a query. */
     public static Reply run(Bytes text, IndexedFields fields, Snapshot snapshot, Query query) throws IOException {
-        Budget budget = new Budget(snapshot);
-        Bucket all =
-                new Aggregations(Argument.parse(text, "aggregations").members(), false, fields, budget).newBucket();
+        QueryBudget budget = snapshot.budget();
+        ReplyMaps maps = new ReplyMaps(budget);
+        Bucket all = new Aggregations(
+                        Argument.parse(text, "aggregations", budget).members(), false, fields, budget, maps)
+                .newBucket();
         snapshot.forEach(query, false, hit -> {
             all.add(hit);
             return true;
         });
-        return all.withResults(budget.map());
+        return all.withResults(maps.start());
     }
 
     private Aggregation parse(Argument named, boolean isNested) {
@@ -66,7 +75,7 @@ public final class Aggregations {
         }
         Argument operator = operators.getFirst();
         List<Argument> nested = named.find("$aggs").map(Argument::members).orElse(List.of());
-        Aggregations inner = new Aggregations(nested, true, fields, budget);
+        Aggregations inner = new Aggregations(nested, true, fields, budget, maps);
         return switch (operator.key()) {
             case "$terms" -> new TermBuckets(operandOf(operator), inner);
             case "$range" -> new RangeBuckets(operandOf(operator), inner);
@@ -97,7 +106,7 @@ public final class Aggregations {
     }
 
     private Operand operandOf(Argument operator) {
-        return new Operand(fields.named(operator.require("field").bytes()), operator, budget);
+        return new Operand(fields.named(operator.require("field").bytes()), operator, budget, maps);
     }
 
     /** Throws unless a path such as "name" or "name.avg" leads to a number in each bucket's results. */
@@ -113,7 +122,7 @@ public final class Aggregations {
     }
 
     Bucket newBucket() {
-        budget.charge(Budget.OBJECT_BYTES * (1L + byName.size()));
+        budget.chargeResults(OBJECT_BYTES * (1L + byName.size()));
         return new Bucket();
     }
 
@@ -129,7 +138,7 @@ public final class Aggregations {
             if (hit.number() != lastNumber) {
                 lastNumber = hit.number();
                 count++;
-                budget.charge(0);
+                budget.checkDeadline();
                 collectors.forEach(collector -> collector.add(hit));
             }
         }
@@ -139,7 +148,7 @@ public final class Aggregations {
         }
 
         /** Completes a map with the results. */
-        Reply withResults(Budget.Entries map) {
+        Reply withResults(ReplyMaps.Entries map) {
             Iterator<Aggregation.Collector> results = collectors.iterator();
             byName.keySet().forEach(name -> map.put(name, results.next().result()));
             return map.build();

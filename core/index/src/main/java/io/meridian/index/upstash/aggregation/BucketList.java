@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The reply of an operator whose buckets are a list or, with the option "keyed", a map. */
 final class BucketList {
-    private final Budget budget;
-    private final Budget.@Nullable Entries keyed;
+    private final ReplyMaps maps;
+    private final ReplyMaps.@Nullable Entries keyed;
     private final List<Reply> listed = new ArrayList<>();
 
-    BucketList(Budget budget, boolean isKeyed) {
-        this.budget = budget;
-        this.keyed = isKeyed ? budget.map() : null;
+    BucketList(ReplyMaps maps, boolean isKeyed) {
+        this.maps = maps;
+        this.keyed = isKeyed ? maps.start() : null;
     }
 
     void add(String key, Reply bucket) {
@@ -26,7 +26,7 @@ final class BucketList {
     }
 
     Reply.Pairs build() {
-        return budget.map()
+        return maps.start()
                 .put("buckets", keyed == null ? new Reply.Array(listed) : keyed.build())
                 .build();
     }

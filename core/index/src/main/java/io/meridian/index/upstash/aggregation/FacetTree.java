@@ -69,7 +69,7 @@ final class FacetTree implements Aggregation {
             @Override
             public Reply.Pairs result() {
                 return withChildren(
-                        operand.budget().map().put("path", new Reply.Bulk(root.isEmpty() ? Bytes.of("/") : root)),
+                        operand.maps().start().put("path", new Reply.Bulk(root.isEmpty() ? Bytes.of("/") : root)),
                         top,
                         true);
             }
@@ -85,7 +85,7 @@ final class FacetTree implements Aggregation {
             }
             Node child = node.children.get(path.slice(0, end));
             if (child == null) {
-                operand.budget().charge(2L * Budget.OBJECT_BYTES + end);
+                operand.budget().chargeResults(2L * Aggregations.OBJECT_BYTES + end);
                 child = new Node(path.slice(0, end).copy());
                 node.children.put(child.path, child);
             }
@@ -95,7 +95,7 @@ final class FacetTree implements Aggregation {
         }
     }
 
-    private Reply.Pairs withChildren(Budget.Entries map, Node node, boolean isTop) {
+    private Reply.Pairs withChildren(ReplyMaps.Entries map, Node node, boolean isTop) {
         List<Node> all = node.children.values().stream()
                 .filter(child -> child.count >= minCount)
                 .sorted(order)
@@ -113,7 +113,7 @@ final class FacetTree implements Aggregation {
 
     private Reply replyOf(Node node) {
         return withChildren(
-                operand.budget().map().put("path", new Reply.Bulk(node.path)).count("docCount", node.count),
+                operand.maps().start().put("path", new Reply.Bulk(node.path)).count("docCount", node.count),
                 node,
                 false);
     }

@@ -123,7 +123,7 @@ final class Histogram implements Aggregation {
                 if (minCount == 0) {
                     addEmpty(buckets);
                 }
-                BucketList all = new BucketList(operand.budget(), isKeyed);
+                BucketList all = new BucketList(operand.maps(), isKeyed);
                 buckets.forEach((index, bucket) -> {
                     double key = (double) index * interval + offset;
                     if (bucket.count() >= minCount) {
@@ -137,7 +137,7 @@ final class Histogram implements Aggregation {
 
     private Bucket bucketAt(Map<Long, Bucket> buckets, long index) {
         return buckets.computeIfAbsent(index, _ -> {
-            operand.budget().charge(Budget.OBJECT_BYTES);
+            operand.budget().chargeResults(Aggregations.OBJECT_BYTES);
             return inner.newBucket();
         });
     }
@@ -153,7 +153,7 @@ final class Histogram implements Aggregation {
     }
 
     private Reply replyOf(double key, Bucket bucket) {
-        Budget.Entries map = operand.budget().map().number("key", key);
+        ReplyMaps.Entries map = operand.maps().start().number("key", key);
         if (operand.field().type() == SearchSchema.Type.DATE) {
             map.put("keyAsString", Reply.Bulk.of(operand.textOf(key)));
         }

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.family.upstashsearch.SearchSchema;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.upstash.field.IndexedField;
 import io.meridian.index.upstash.field.Sortable;
 import io.meridian.index.upstash.filter.Argument;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** An operator's field and options. */
-record Operand(IndexedField field, Argument options, Budget budget) {
+record Operand(IndexedField field, Argument options, QueryBudget budget, ReplyMaps maps) {
     /** Throws unless the field has a suitable type, and the operator has no other options than these. */
     Operand require(Predicate<SearchSchema.Type> isSuitable, String... known) {
         if (!field.hasColumn()) {

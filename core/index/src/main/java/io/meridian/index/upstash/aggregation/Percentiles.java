@@ -3,6 +3,7 @@ package io.meridian.index.upstash.aggregation;
 
 import io.meridian.engine.Reply;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.upstash.filter.Argument;
 import java.util.Arrays;
 import java.util.List;
@@ -13,13 +14,15 @@ import java.util.stream.DoubleStream;
 final class Percentiles implements Aggregation {
     private static final List<Double> USUAL = List.of(1.0, 5.0, 25.0, 50.0, 75.0, 95.0, 99.0);
 
-    private final Budget budget;
+    private final QueryBudget budget;
+    private final ReplyMaps maps;
     private final Function<Hit, double[]> numbers;
     private final List<Double> percents;
     private final boolean isKeyed;
 
     Percentiles(Operand operand) {
         this.budget = operand.budget();
+        this.maps = operand.maps();
         this.numbers = operand.require(Operand::isQuantity, "percents", "keyed", "missing")
                 .numbers();
         this.isKeyed = operand.options().flag("keyed", true);
@@ -48,7 +51,7 @@ final class Percentiles implements Aggregation {
             public void add(Hit hit) {
                 for (double number : numbers.apply(hit)) {
                     // The result needs a second, sorted copy.
-                    budget.charge(2 * Double.BYTES);
+                    budget.chargeResults(2 * Double.BYTES);
                     all.add(number);
                 }
             }
@@ -57,7 +60,7 @@ final class Percentiles implements Aggregation {
             public Reply.Pairs result() {
                 double[] sorted = all.build().toArray();
                 Arrays.sort(sorted);
-                return budget.map().put("values", valuesOf(sorted)).build();
+                return maps.start().put("values", valuesOf(sorted)).build();
             }
         };
     }
@@ -65,13 +68,13 @@ final class Percentiles implements Aggregation {
     private Reply valuesOf(double[] sorted) {
         if (!isKeyed) {
             return new Reply.Array(percents.stream()
-                    .<Reply>map(percent -> budget.map()
+                    .<Reply>map(percent -> maps.start()
                             .number("key", percent)
                             .number("value", at(sorted, percent))
                             .build())
                     .toList());
         }
-        Budget.Entries map = budget.map();
+        ReplyMaps.Entries map = maps.start();
         percents.forEach(percent -> map.number(percent.toString(), at(sorted, percent)));
         return map.build();
     }

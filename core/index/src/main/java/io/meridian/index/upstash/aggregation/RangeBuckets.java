@@ -68,7 +68,7 @@ final class RangeBuckets implements Aggregation {
 
             @Override
             public Reply.Pairs result() {
-                BucketList all = new BucketList(operand.budget(), isKeyed);
+                BucketList all = new BucketList(operand.maps(), isKeyed);
                 for (int i = 0; i < ranges.size(); i++) {
                     all.add(ranges.get(i).key, replyOf(ranges.get(i), buckets.get(i)));
                 }
@@ -78,8 +78,8 @@ final class RangeBuckets implements Aggregation {
     }
 
     private Reply replyOf(Range range, Bucket bucket) {
-        Budget.Entries map =
-                operand.budget().map().put("key", Reply.Bulk.of(range.key)).count("docCount", bucket.count());
+        ReplyMaps.Entries map =
+                operand.maps().start().put("key", Reply.Bulk.of(range.key)).count("docCount", bucket.count());
         if (Double.isFinite(range.from)) {
             map.number("from", range.from);
         }

@@ -25,14 +25,14 @@ final class Statistics implements Metric {
             "stdDeviationPopulation",
             "stdDeviationSampling");
 
-    private final Budget budget;
+    private final ReplyMaps maps;
     private final String operator;
     private final Function<Hit, double[]> numbers;
     private final double sigma;
     private final double emptySum;
 
     Statistics(Operand operand) {
-        this.budget = operand.budget();
+        this.maps = operand.maps();
         this.operator = operand.options().key().substring(1);
         String own =
                 switch (operator) {
@@ -99,12 +99,12 @@ final class Statistics implements Metric {
 
         @Override
         public Reply.Pairs result() {
-            Budget.Entries map = budget.map();
+            ReplyMaps.Entries map = maps.start();
             for (String entry : entries()) {
                 var _ = entry.equals("count") ? map.count(entry, all.getCount()) : map.number(entry, valueOf(entry));
             }
             if (operator.equals("extendedStats")) {
-                Budget.Entries bounds = budget.map();
+                ReplyMaps.Entries bounds = maps.start();
                 for (String kind : List.of("", "Sampling", "Population")) {
                     double reach = sigma * valueOf("stdDeviation" + kind);
                     bounds.number("upper" + kind, valueOf("avg") + reach)

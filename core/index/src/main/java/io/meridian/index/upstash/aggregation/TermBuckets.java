@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.json.document.Json;
 import io.meridian.engine.family.upstashsearch.SearchSchema;
+import io.meridian.index.search.AutomatonFootprint;
 import io.meridian.index.search.Hit;
 import io.meridian.index.upstash.aggregation.Aggregations.Bucket;
 import io.meridian.index.upstash.field.IndexedField;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.lucene.util.automaton.Automaton;
 import org.apache.lucene.util.automaton.CharacterRunAutomaton;
 
 /** {@code $terms}: a bucket for each value, with exact counts. */
@@ -59,8 +61,9 @@ final class TermBuckets implements Aggregation {
         if (operand.field().type() != SearchSchema.Type.KEYWORD) {
             throw given.refusal("a regex needs a KEYWORD field");
         }
-        CharacterRunAutomaton regex = new CharacterRunAutomaton(TermPatterns.regex(given, false));
-        operand.budget().charge(regex.ramBytesUsed());
+        Automaton pattern = TermPatterns.regex(given, false, operand.budget());
+        operand.budget().charge(AutomatonFootprint.ofCharacters(pattern));
+        CharacterRunAutomaton regex = new CharacterRunAutomaton(pattern);
         return value -> regex.run(value.toString());
     }
 
@@ -87,7 +90,7 @@ final class TermBuckets implements Aggregation {
                 for (Bytes value : values.apply(hit)) {
                     Bucket bucket = buckets.get(value);
                     if (bucket == null && isWanted.test(value)) {
-                        operand.budget().charge(Budget.OBJECT_BYTES + (long) value.length());
+                        operand.budget().chargeResults(Aggregations.OBJECT_BYTES + (long) value.length());
                         bucket = inner.newBucket();
                         buckets.put(value.copy(), bucket);
                     }
@@ -103,8 +106,8 @@ final class TermBuckets implements Aggregation {
                         .filter(entry -> entry.getValue().count() >= minCount)
                         .sorted(order)
                         .toList();
-                return operand.budget()
-                        .map()
+                return operand.maps()
+                        .start()
                         .put(
                                 "buckets",
                                 new Reply.Array(all.stream()
@@ -124,7 +127,7 @@ final class TermBuckets implements Aggregation {
     }
 
     private Reply replyOf(Bytes value, Bucket bucket) {
-        Budget.Entries map = operand.budget().map();
+        ReplyMaps.Entries map = operand.maps().start();
         IndexedField field = operand.field();
         long encoded = field.type().isFixed() ? Sortable.fromBytes(value) : 0;
         var _ =

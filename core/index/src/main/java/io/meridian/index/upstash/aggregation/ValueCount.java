@@ -4,6 +4,7 @@ package io.meridian.index.upstash.aggregation;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.index.search.Hit;
+import io.meridian.index.search.QueryBudget;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,12 +12,14 @@ import java.util.function.Function;
 
 /** {@code $count} and {@code $cardinality}, which is exact. */
 final class ValueCount implements Metric {
-    private final Budget budget;
+    private final QueryBudget budget;
+    private final ReplyMaps maps;
     private final Function<Hit, List<Bytes>> values;
     private final boolean isDistinct;
 
     ValueCount(Operand operand, boolean isDistinct) {
         this.budget = operand.budget();
+        this.maps = operand.maps();
         this.values = operand.require(Operand::isTerm, "missing").values();
         this.isDistinct = isDistinct;
     }
@@ -38,7 +41,7 @@ final class ValueCount implements Metric {
                     if (!isDistinct) {
                         count++;
                     } else if (seen.add(value.copy())) {
-                        budget.charge(Budget.OBJECT_BYTES + (long) value.length());
+                        budget.chargeResults(Aggregations.OBJECT_BYTES + (long) value.length());
                         count++;
                     }
                 }
@@ -51,7 +54,7 @@ final class ValueCount implements Metric {
 
             @Override
             public Reply.Pairs result() {
-                return budget.map().count("value", count).build();
+                return maps.start().count("value", count).build();
             }
         };
     }

@@ -7,6 +7,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.family.json.document.Json;
 import io.meridian.index.document.Content;
+import io.meridian.index.search.QueryBudget;
 import io.meridian.index.upstash.field.IndexedField;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,28 @@ public record Argument(Json json, Bytes name, @Nullable Argument parent) {
     /** Limit (search): Nesting of the JSON arguments of {@code SEARCH.*} | {DEPTH_MAX} | Refused */
     private static final int DEPTH_MAX = 40;
 
-    public static Argument parse(Bytes text, String name) {
+    /** A value as JSON, as an argument, and in the query that is built from it. */
+    private static final int VALUE_BYTES = 256;
+
+    /** Parses an argument of a running query, and charges for each value that it may have. */
+    public static Argument parse(Bytes text, String name, QueryBudget budget) {
+        checkLength(text, name);
+        long values = 1;
+        for (int i = 0; i < text.length(); i++) {
+            values += text.at(i) == ',' || text.at(i) == '[' || text.at(i) == '{' ? 1 : 0;
+        }
+        budget.charge(values * VALUE_BYTES);
+        return parse(text, name);
+    }
+
+    private static void checkLength(Bytes text, String name) {
         if (text.length() > BYTES_MAX) {
             throw CommandException.limit("ERR the " + name + " may have at most " + BYTES_MAX + " bytes");
         }
+    }
+
+    static Argument parse(Bytes text, String name) {
+        checkLength(text, name);
         try {
             return new Argument(new Content(text).json().root(), Bytes.of(name), null);
         } catch (CommandException invalid) {

@@ -59,7 +59,7 @@ public final class Retrieval {
         this.semantics = semantics;
         this.text = new TextConditions(fields, snapshot);
         this.compiler = new FilterCompiler(fields, snapshot, text);
-        Argument root = Argument.parse(filter, "filter");
+        Argument root = Argument.parse(filter, "filter", snapshot.budget());
         Argument rrf =
                 retrieverIn(root).filter(found -> found.key().equals("$rrf")).orElse(null);
         if (rrf == null) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.index.upstash.filter;
 
+import io.meridian.index.search.AutomatonFootprint;
+import io.meridian.index.search.QueryBudget;
 import org.apache.lucene.util.automaton.Automaton;
 import org.apache.lucene.util.automaton.LevenshteinAutomata;
 import org.apache.lucene.util.automaton.Operations;
@@ -49,7 +51,7 @@ public final class TermPatterns {
     }
 
     /** Matches what a regular expression matches as a whole. */
-    public static Automaton regex(Argument pattern, boolean ignoresCase) {
+    public static Automaton regex(Argument pattern, boolean ignoresCase, QueryBudget budget) {
         if (pattern.text().length() > REGEX_LENGTH_MAX) {
             throw pattern.refusal("a regex may have at most " + REGEX_LENGTH_MAX + " characters");
         }
@@ -61,7 +63,12 @@ public final class TermPatterns {
             if (sizeOf(parsed) > REGEX_SIZE_MAX) {
                 throw pattern.refusal("the regex repeats too much");
             }
-            return Operations.determinize(parsed.toAutomaton(), Operations.DEFAULT_DETERMINIZE_WORK_LIMIT);
+            Automaton ambiguous = parsed.toAutomaton();
+            long workingBytes = AutomatonFootprint.ofDeterminizing(ambiguous);
+            budget.charge(workingBytes);
+            Automaton deterministic = Operations.determinize(ambiguous, Operations.DEFAULT_DETERMINIZE_WORK_LIMIT);
+            budget.charge(deterministic.ramBytesUsed() - workingBytes);
+            return deterministic;
         } catch (IllegalArgumentException invalid) {
             throw pattern.refusal("invalid regex (" + invalid.getMessage() + ")");
         } catch (TooComplexToDeterminizeException _) {

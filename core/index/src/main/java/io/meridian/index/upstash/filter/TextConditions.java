@@ -3,6 +3,7 @@ package io.meridian.index.upstash.filter;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.json.document.Json;
+import io.meridian.index.search.AutomatonFootprint;
 import io.meridian.index.search.Snapshot;
 import io.meridian.index.search.TestedQuery;
 import io.meridian.index.upstash.field.IndexedField;
@@ -39,9 +40,6 @@ final class TextConditions {
      */
     private static final int FUZZY_LENGTH_MAX = 64;
 
-    /** Limit (search): Automata for the fuzzy words and regexes of a filter | {AUTOMATA_BYTES_MAX} | Refused */
-    private static final long AUTOMATA_BYTES_MAX = 32L << 20;
-
     private static final int SMART_SLOP = 3;
     private static final float PHRASE_BOOST = 10;
     private static final float SLOPPY_BOOST = 5;
@@ -50,7 +48,6 @@ final class TextConditions {
     private final IndexedFields fields;
     private final Snapshot snapshot;
     private final Map<IndexedField, Set<String>> sought = new HashMap<>();
-    private long automataBytes;
 
     TextConditions(IndexedFields fields, Snapshot snapshot) {
         this.fields = fields;
@@ -68,7 +65,7 @@ final class TextConditions {
             case "$smart" -> condition.smart();
             case "$fuzzy" -> condition.fuzzy();
             case "$phrase" -> condition.phrase();
-            case "$regex" -> condition.matching(TermPatterns.regex(operand, true));
+            case "$regex" -> condition.matching(TermPatterns.regex(operand, true, snapshot.budget()));
             default -> condition.exact(condition.wordsOf(operand.text()), 0);
         };
     }
@@ -115,17 +112,15 @@ final class TextConditions {
         }
 
         Query matching(Automaton automaton) {
-            snapshot.checkDeadline();
+            long compilingBytes = AutomatonFootprint.ofBytes(automaton);
+            snapshot.budget().charge(compilingBytes);
             AutomatonQuery query;
             try {
                 query = new AutomatonQuery(new Term(field.lucene()), automaton);
             } catch (IllegalArgumentException _) {
                 throw operand.refusal("the pattern is too large");
             }
-            automataBytes += query.ramBytesUsed();
-            if (automataBytes > AUTOMATA_BYTES_MAX) {
-                throw operand.refusal("the filter has too many fuzzy words and regexes");
-            }
+            snapshot.budget().charge(query.ramBytesUsed() - compilingBytes);
             return new ScaledQuery(query, 1, snapshot);
         }
 

@@ -2,39 +2,22 @@
 package io.meridian.index.upstash.aggregation;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
-import io.meridian.index.search.Snapshot;
+import io.meridian.index.search.QueryBudget;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bounds the memory, the time and the reply of one SEARCH.AGGREGATE. */
-final class Budget {
-    /** Limit (search): Buckets and values that a {@code SEARCH.AGGREGATE} collects | {BYTES_MAX} | Refused */
-    private static final long BYTES_MAX = 64L << 20;
-
-    /** About the size of a collector, or of an entry of a map. */
-    static final int OBJECT_BYTES = 96;
-
-    private final Snapshot snapshot;
-    private long bytes;
+/** Builds the maps in the reply of one SEARCH.AGGREGATE, within the limits of a reply. */
+final class ReplyMaps {
+    private final QueryBudget budget;
     private long items;
 
-    Budget(Snapshot snapshot) {
-        this.snapshot = snapshot;
-    }
-
-    void charge(long more) {
-        snapshot.checkDeadline();
-        bytes += more;
-        if (bytes > BYTES_MAX) {
-            throw CommandException.limit("ERR the aggregations need more than " + BYTES_MAX
-                    + " bytes; narrow the filter, or use fewer buckets");
-        }
+    ReplyMaps(QueryBudget budget) {
+        this.budget = budget;
     }
 
     /** Starts a map of the reply. */
-    Entries map() {
+    Entries start() {
         return new Entries();
     }
 
@@ -43,9 +26,9 @@ final class Budget {
         private final List<Reply> all = new ArrayList<>();
 
         Entries put(Bytes name, Reply value) {
-            snapshot.checkDeadline();
             items += 2;
             Reply.checkItems(items);
+            budget.charge(Aggregations.OBJECT_BYTES);
             all.add(new Reply.Bulk(name));
             all.add(value);
             return this;
