@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.router.budget.UnreadReplies;
 import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.Loop;
@@ -29,6 +31,7 @@ public final class LoopContext {
     private final Subscribers listeners;
     private final LoopCommandStats timing;
     private final LoopTraffic traffic;
+    private final UnreadReplies unreadReplies;
 
     LoopContext(NodeParts node, ScheduledExecutorService executor) {
         this.node = node;
@@ -51,7 +54,9 @@ public final class LoopContext {
                 loop,
                 node.pubSub().registry(),
                 trackingTable,
-                node.sessions().rules().events());
+                node.sessions().rules().events(),
+                budget());
+        this.unreadReplies = new UnreadReplies(budget());
         this.timing = new LoopCommandStats(node.context().commands(), node.counters());
     }
 
@@ -73,6 +78,14 @@ public final class LoopContext {
     /** Runs the action on the loop's thread; may be called from any thread. A stopped loop rejects it. */
     public void run(Runnable action) {
         loop.runOrReject(action);
+    }
+
+    public NodeBudget budget() {
+        return node.context().budget();
+    }
+
+    public UnreadReplies unreadReplies() {
+        return unreadReplies;
     }
 
     Loop loop() {

@@ -123,22 +123,22 @@ public final class Router {
             LongReads longReads,
             Environment environment) {
         Catalog catalog = credentials.catalog();
-        this.context = new NodeContext(settings.self(), settings.limits(), topology, host, environment);
+        this.context =
+                new NodeContext(settings.self(), settings.limits(), settings.budget(), topology, host, environment);
         this.credentials = credentials;
         this.sessions = new Sessions(loopContexts.values(), credentials, environment);
         this.layouts = new Layouts(context, routeTable, catalog);
         this.budget = settings.budget();
-        this.requestBudget = new RequestBudget(budget.heapBytes() / 16);
+        this.requestBudget = new RequestBudget(budget);
 
-        long namesBytes = budget.heapBytes() / 32;
         long processId = context.nextOrigin();
         long reporterId = context.nextOrigin();
-        ChangeInterests interests = new ChangeInterests(namesBytes);
-        PubSubRegistry registry = new PubSubRegistry(namesBytes, interests);
+        ChangeInterests interests = new ChangeInterests(budget);
+        PubSubRegistry registry = new PubSubRegistry(budget, interests);
         SubscriberReports reports =
                 new SubscriberReports(context, catalog, routeTable, layouts, peers, registry, reporterId);
         Quotas quotas = new Quotas(context, catalog, longReads.budgets());
-        RemoteClients remoteClients = new RemoteClients(peers::call, context::otherNodes, environment);
+        RemoteClients remoteClients = new RemoteClients(peers::call, context::otherNodes, environment, budget);
         this.remotes = new RemoteReplicas(
                 context,
                 routeTable,
@@ -165,7 +165,7 @@ public final class Router {
                 peers,
                 longReads,
                 blockedClients,
-                new BlockingBudget(namesBytes),
+                new BlockingBudget(BlockingBudget.partOf(budget)),
                 credentials,
                 new AclLog(),
                 tokens,
@@ -274,6 +274,7 @@ public final class Router {
         metering.tick();
         parts.quotas().timeBudgets().tick();
         nodeRequests.tick();
+        requestBudget.tick();
     }
 
     public NonceSweeps nonceSweeps() {

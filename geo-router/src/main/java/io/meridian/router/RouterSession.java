@@ -4,6 +4,7 @@ package io.meridian.router;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Clients;
 import io.meridian.engine.command.CommandDiagnostics;
 import io.meridian.engine.command.DatabaseCounts;
@@ -470,6 +471,11 @@ public final class RouterSession implements Session {
 
     LoopContext loopContext() {
         return loopContext;
+    }
+
+    /** The database that the session's memory counts for in the {@link NodeBudget}. */
+    public int chargedDatabase() {
+        return login.access().isPresent() ? login.databaseId() : NodeBudget.NO_DATABASE;
     }
 
     public Optional<Access> access() {

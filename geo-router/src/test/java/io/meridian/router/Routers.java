@@ -6,6 +6,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.Topology;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.NodeContext;
@@ -92,7 +93,7 @@ public final class Routers {
                 new RouterHost(),
                 new Counters(AllCommands.TABLE, Environment.of(NodeClock.ofSystem())),
                 SingleNode.tokens(),
-                new BlockedClients(time::nanos, 1 << 24),
+                new BlockedClients(time::nanos, SharedBudget.standalone(1 << 24)),
                 new LongReads(Environment.of(NodeClock.ofSystem())),
                 time.environment(ids));
     }

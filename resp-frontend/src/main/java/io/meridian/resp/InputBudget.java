@@ -18,7 +18,7 @@ public final class InputBudget {
     /** Creates a budget with one limit per client and one for all clients together. */
     public InputBudget(long clientBytesMax, long bytesMax) {
         this.clientBytesMax = clientBytesMax;
-        this.bytes = new SharedBudget(bytesMax);
+        this.bytes = SharedBudget.standalone(bytesMax);
     }
 
     long clientBytesMax() {

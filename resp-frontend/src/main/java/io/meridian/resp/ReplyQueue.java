@@ -2,6 +2,7 @@
 package io.meridian.resp;
 
 import io.meridian.engine.Reply;
+import io.meridian.router.budget.UnreadReplies;
 import io.meridian.router.common.ReplySink;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class ReplyQueue {
     private int slots;
     private long bytes;
     private long polledBytes;
+    private UnreadReplies.@Nullable Held polled;
     private boolean isFull;
 
     /** Receives each reply and fills its slot. */
@@ -41,6 +43,8 @@ final class ReplyQueue {
         boolean isMuted;
         // Whether the command may have modified data. Valid only for a reply that arrives asynchronously.
         boolean isWrite;
+        // Its part of the node's budget, unless it is small.
+        UnreadReplies.@Nullable Held held;
         private @Nullable Reply reply;
         private long bytes;
         private @Nullable Slot next;
@@ -117,10 +121,11 @@ final class ReplyQueue {
         return first == null;
     }
 
-    /** Removes and returns the next reply to write, or null if none is ready. */
+    /** Removes and returns the next reply to write, or null if none is ready. The previous one must be written. */
     @Nullable
     Reply poll() {
         while (true) {
+            releasePolled();
             Slot slot = first;
             Reply reply = slot == null ? null : slot.reply;
             if (slot == null || reply == null) {
@@ -136,9 +141,17 @@ final class ReplyQueue {
             slots--;
             bytes -= slot.bytes;
             polledBytes = slot.bytes;
+            polled = slot.held;
             if (!slot.isMuted) {
                 return reply;
             }
+        }
+    }
+
+    private void releasePolled() {
+        if (polled != null) {
+            polled.release();
+            polled = null;
         }
     }
 
@@ -168,6 +181,12 @@ final class ReplyQueue {
     }
 
     void clear() {
+        releasePolled();
+        for (Slot each = first; each != null; each = each.next) {
+            if (each.held != null) {
+                each.held.release();
+            }
+        }
         first = null;
         last = null;
         beforeLast = null;

@@ -2,12 +2,15 @@
 package io.meridian.resp;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.Session.ReplyMode;
 import io.meridian.engine.entry.RetainedReply;
 import io.meridian.router.LoopContext;
 import io.meridian.router.RouterSession;
+import io.meridian.router.budget.UnreadReplies;
+import io.meridian.router.budget.UnreadReplies.Loss;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.listener.IoUringSockets;
 import io.meridian.router.listener.WriteProgress;
@@ -40,6 +43,23 @@ final class RespOutput {
     private static final int CHUNK_BYTES = 64 * 1024;
     /** How long an asynchronous flush of an unauthenticated client's output may take. */
     private static final long SOCKET_WAIT_MILLIS = 1_000;
+
+    /**
+     * Limit (resp): Unread replies above {UNCOUNTED_BYTES_MAX}, or above {SMALL_REPLY_BYTES_MAX} behind that much, per
+     * node | The node's memory budget. A string counts once for all clients of an event loop | A read gets {@code BUSY}.
+     * A write gets {@code UNKNOWN applied, but …} once nearly all of the budget is in use
+     */
+    private static final int UNCOUNTED_BYTES_MAX = 64 * 1024;
+
+    private static final int SMALL_REPLY_BYTES_MAX = 1024;
+
+    /**
+     * Limit (resp): Unread messages beyond the first {UNCOUNTED_BYTES_MAX} of each client, per node | The node's memory
+     * budget | A client that has more than {TIGHT_MESSAGE_BYTES_MAX} of them is disconnected
+     */
+    private static final int TIGHT_MESSAGE_BYTES_MAX = 256 * 1024;
+
+    private static final String NO_MEMORY = "too many large replies on this node are waiting for clients to read them";
 
     private static final byte[] EMPTY = new byte[0];
 
@@ -175,13 +195,23 @@ final class RespOutput {
         long bytes = ReplySize.onWire(message, limits.outputBytesMax());
         // Unread replies do not count, because the client may be in the middle of reading them.
         messageBytes = Math.min(messageBytes, unreadBytes()) + bytes;
-        if (messageBytes > limits.outputBytesMax()) {
+        boolean isCounted = messageBytes > UNCOUNTED_BYTES_MAX;
+        UnreadReplies.Held held = isCounted && messageBytes <= limits.outputBytesMax()
+                ? tryHold(message, bytes, messageBytes > TIGHT_MESSAGE_BYTES_MAX ? Loss.PERMANENT : Loss.UNACCEPTABLE)
+                : null;
+        if (messageBytes > limits.outputBytesMax() || (isCounted && held == null)) {
             LOG.warn("disconnecting {}: it does not read its messages", connection.remoteAddress());
             closeForUnreadOutput();
         } else {
             // CLIENT REPLY OFF suppresses only replies, not messages (networking.c, prepareClientToWrite).
-            put(session.isBlocked() ? replies.addBeforeLast() : replies.add(false), message, bytes);
+            ReplyQueue.Slot slot = session.isBlocked() ? replies.addBeforeLast() : replies.add(false);
+            slot.held = held;
+            put(slot, message, bytes);
         }
+    }
+
+    private UnreadReplies.@Nullable Held tryHold(Reply reply, long bytes, Loss loss) {
+        return loopContext.unreadReplies().tryHold(session.chargedDatabase(), reply, bytes, loss);
     }
 
     /**
@@ -222,8 +252,23 @@ final class RespOutput {
             boolean isWrittenNow = replies.isFirst(slot) && !isBlocked();
             reply = currentSlot == slot ? detachFromInput(result, isWrittenNow) : result;
             reply = isWrittenNow ? reply : RetainedReply.of(reply);
+            if (bytes > SMALL_REPLY_BYTES_MAX && bytes + replies.bytes() > UNCOUNTED_BYTES_MAX) {
+                slot.held = tryHold(reply, bytes, lossOf(slot, reply));
+                if (slot.held == null) {
+                    reply = (slot.isWrite ? FailureKind.APPLIED : FailureKind.BUSY).failure(NO_MEMORY);
+                    bytes = 0;
+                }
+            }
         }
         put(slot, reply, bytes);
+    }
+
+    private static Loss lossOf(ReplyQueue.Slot slot, Reply reply) {
+        if (reply instanceof Reply.Push || reply instanceof Reply.Failure) {
+            // The confirmation of a subscription, or what happened to a command.
+            return Loss.UNACCEPTABLE;
+        }
+        return slot.isWrite ? Loss.PERMANENT : Loss.RETRIABLE;
     }
 
     private void put(ReplyQueue.Slot slot, Reply reply, long bytes) {

@@ -2,6 +2,7 @@
 package io.meridian.rest;
 
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Session.ReplyMode;
 import io.meridian.rest.events.EventFeed;
 import io.meridian.rest.events.EventStream;
@@ -373,7 +374,9 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         if (!keepAlive) {
             closing = true;
         }
-        ChannelPromise charged = server.unsent().charge(response.body().bytes().length(), open);
+        int database = session == null ? NodeBudget.NO_DATABASE : session.chargedDatabase();
+        ChannelPromise charged =
+                server.unsent().charge(database, response.body().bytes().length(), open);
         ChannelPromise sent = answered == null ? charged : answered.observe(charged);
         try {
             wire.writeResponse(open, response, request, keepAlive, sent);

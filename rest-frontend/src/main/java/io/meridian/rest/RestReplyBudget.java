@@ -39,7 +39,7 @@ final class RestReplyBudget {
 
     /** Counts what a dialect's encoder adds to the replies. Refuses the request if the node has no room for that. */
     void include(ReplyEncoder dialectEncoder) throws RestException {
-        if (!unsent.hasCapacity(dialectEncoder.fixedBytes())) {
+        if (!unsent.hasCapacity(session.chargedDatabase(), dialectEncoder.fixedBytes())) {
             throw RestException.of(RestErrors.TOO_MUCH_UNSENT);
         }
         encoder = dialectEncoder;
@@ -80,7 +80,7 @@ final class RestReplyBudget {
             isExhausted = true;
             return RestErrors.otherRepliesTooLarge(limits.bodyBytesMax());
         }
-        if (!unsent.hasCapacity(bytes + size) && !isWrite.getAsBoolean()) {
+        if (!unsent.hasCapacity(session.chargedDatabase(), bytes + size) && !isWrite.getAsBoolean()) {
             return RestErrors.TOO_MUCH_UNSENT;
         }
         wire.reserveReply(size);
@@ -90,7 +90,7 @@ final class RestReplyBudget {
 
     /** Whether the node has enough memory to encode the replies so far. */
     boolean canEncode() {
-        return unsent.canEncode(bytes);
+        return unsent.canEncode(session.chargedDatabase(), bytes);
     }
 
     /** The reply to a command that is skipped because the budget is exhausted. */

@@ -4,6 +4,7 @@ package io.meridian.rest;
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.http.Route;
@@ -27,6 +28,7 @@ import io.meridian.rest.transport.Timeouts;
 import io.meridian.rest.transport.UnsentResponseBudget;
 import io.meridian.router.LoopContext;
 import io.meridian.router.Router;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Access;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
@@ -178,7 +180,7 @@ public final class RestServer implements AutoCloseable {
         this.clock = router.clock();
         this.router = router;
         this.limits = limits;
-        this.unsent = new UnsentResponseBudget(limits.unsentBytesMax());
+        this.unsent = new UnsentResponseBudget(new SharedBudget(router.budget(), Use.REPLIES, limits.unsentBytesMax()));
         this.nanoTime = nanoTime;
         this.parser = new RequestParser(limits, router.commands());
         for (Route route : routes.all()) {

@@ -118,7 +118,11 @@ final class ServiceExchange implements Exchange {
             session.admit(Optional.empty());
         }
         connection.respondWhenReady(
-                () -> wrote || connection.server().unsent().hasCapacity(response.body().length)
+                () -> wrote
+                                || connection
+                                        .server()
+                                        .unsent()
+                                        .hasCapacity(session.chargedDatabase(), response.body().length)
                         ? RestResponse.of(response)
                         : dropResponse(),
                 request);

@@ -2,6 +2,7 @@
 package io.meridian.router.common;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
@@ -17,6 +18,7 @@ public final class NodeContext {
     private final String self;
     private final String region;
     private final Limits limits;
+    private final NodeBudget budget;
     private final Host host;
     private final Environment environment;
     private final Spec exec;
@@ -27,10 +29,12 @@ public final class NodeContext {
     /** The timeouts and size limits of requests; {@code Router.Settings} describes each. */
     public record Limits(long requestTimeoutMillis, long localWaitMillis, int keyBytesMax, int queueBytesMax) {}
 
-    public NodeContext(String self, Limits limits, Topology topology, Host host, Environment environment) {
+    public NodeContext(
+            String self, Limits limits, NodeBudget budget, Topology topology, Host host, Environment environment) {
         this.self = self;
         this.region = topology.node(new NodeId(self)).region().name();
         this.limits = limits;
+        this.budget = budget;
         this.host = host;
         this.environment = environment;
         this.topology = topology;
@@ -56,6 +60,10 @@ public final class NodeContext {
 
     public String region() {
         return region;
+    }
+
+    public NodeBudget budget() {
+        return budget;
     }
 
     public Host host() {

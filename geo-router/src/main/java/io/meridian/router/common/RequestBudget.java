@@ -2,6 +2,8 @@
 package io.meridian.router.common;
 
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * queue, and the configured ones share one. Within a queue, budget is granted in the order of the connections' first
  * requests. The queues take turns: the first connection of the one whose turn it is gets whatever it asks for, even
  * beyond the limit. So one connection can always finish, however much the others hold, and each eventually becomes
- * that one. All other connections together stay within the limit.
+ * that one. All other connections together stay within the limit, and within the {@link NodeBudget}.
  *
  * <p>Three rules keep a created database from stalling the others. The connection that has the turn does not count
  * against other queues. A created database may hold an eighth besides its first connection. And one that holds more
@@ -29,7 +31,7 @@ public final class RequestBudget {
     /**
      * Limit (resp): Large requests: those above {SHORT_BYTES_MAX}, per node, while they arrive or are queued in a
      * transaction. HTTP bodies count twice, until answered or until only their last command is waiting |
-     * 1/{Serving.REQUEST_BUDGET_DIVISOR} of the heap; one connection at a time may exceed it. A created database gets
+     * 1/{HEAP_DIVISOR} of the heap; one connection at a time may exceed it. A created database gets
      * [one request and an eighth](../concepts/isolation.md#large-requests) | Their connections are paused, and resume
      * in arrival order within a created database, or within all configured ones. A client that holds budget others need
      * is disconnected after {Frontends.UNREAD_MILLIS_MAX} of inactivity (HTTP: after {Timeouts.BODY_MILLIS_MAX}). HTTP
@@ -40,9 +42,12 @@ public final class RequestBudget {
      */
     public static final int SHORT_BYTES_MAX = 64 * 1024;
 
+    private static final int HEAP_DIVISOR = 16;
+
     /** The key of the queue that all configured databases share. */
     private static final int CONFIGURED = 0;
 
+    private final NodeBudget node;
     private final long bytesMax;
     // All guarded by the monitor. Only queues that have shares, in the order of their turns.
     private final SequencedMap<Integer, Queue> queues = new LinkedHashMap<>();
@@ -51,8 +56,13 @@ public final class RequestBudget {
     // Whether a share waits because of what the whole node holds, and not only its own database.
     private boolean isNodeFull;
 
+    public RequestBudget(NodeBudget node) {
+        this(node, node.heapBytes() / HEAP_DIVISOR);
+    }
+
     /** @param bytesMax the total for all connections; only the one that has the turn may exceed it */
-    public RequestBudget(long bytesMax) {
+    public RequestBudget(NodeBudget node, long bytesMax) {
+        this.node = node;
         this.bytesMax = bytesMax;
     }
 
@@ -78,6 +88,7 @@ public final class RequestBudget {
         private long requested;
         // Guarded by the outer monitor. The queue is null while nothing is held or requested.
         private @Nullable Queue queue;
+        private int databaseId;
         private long number;
         private long held;
         private long wanted;
@@ -150,10 +161,7 @@ public final class RequestBudget {
             if (bytes == 0) {
                 leave(queue, share);
             }
-            isNodeFull = false;
-            for (Queue each : queues.values()) {
-                grantInOrder(each, granted);
-            }
+            grant(granted);
             isGranted = share.held == bytes;
         }
         for (Share other : granted) {
@@ -164,8 +172,25 @@ public final class RequestBudget {
         return isGranted;
     }
 
+    /** Grants what other uses of the node's budget have released meanwhile. Call it periodically. */
+    public void tick() {
+        List<Share> granted = new ArrayList<>(0);
+        synchronized (this) {
+            grant(granted);
+        }
+        granted.forEach(share -> share.onGranted.run());
+    }
+
+    private void grant(List<Share> granted) {
+        isNodeFull = false;
+        for (Queue each : queues.values()) {
+            grantInOrder(each, granted);
+        }
+    }
+
     private Queue join(Share share) {
         int database = share.database.getAsInt();
+        share.databaseId = database;
         Queue queue = queues.computeIfAbsent(DatabaseIds.isCreated(database) ? database : CONFIGURED, Queue::new);
         share.queue = queue;
         share.number = ++lastNumber;
@@ -189,6 +214,7 @@ public final class RequestBudget {
     }
 
     private void hold(Queue queue, Share share) {
+        node.acquire(Use.REQUESTS, share.databaseId, share.wanted - share.held);
         heldBytes += share.wanted - share.held;
         queue.held += share.wanted - share.held;
         share.held = share.wanted;
@@ -223,6 +249,8 @@ public final class RequestBudget {
         long more = next.wanted - next.held;
         long counted = turn.queue == queue ? heldBytes : heldBytes - turn.held;
         boolean isOverShare = queue.database != CONFIGURED && queue.held + more > bytesMax / 8;
-        return next == turn || counted + more <= (isOverShare ? bytesMax - bytesMax / 4 : bytesMax);
+        return next == turn
+                || (counted + more <= (isOverShare ? bytesMax - bytesMax / 4 : bytesMax)
+                        && node.hasRoom(Use.REQUESTS, next.databaseId, more));
     }
 }

@@ -3,6 +3,7 @@ package io.meridian.router.forward;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.proto.FeedRequest;
 import io.meridian.proto.FeedUpdate;
 import io.meridian.proto.ReplicaNewsGrpc;
@@ -28,12 +29,14 @@ public final class FeedService extends ReplicaNewsGrpc.ReplicaNewsImplBase {
 
     private final Supplier<Optional<FeedSender>> feedSender;
     private final Executor viewExecutor;
+    private final NodeBudget budget;
 
     /**
      * @param feedSender empty while the node starts
      * @param viewExecutor see {@link FeedSender#open}
      */
-    public FeedService(Supplier<Optional<FeedSender>> feedSender, Executor viewExecutor) {
+    public FeedService(Supplier<Optional<FeedSender>> feedSender, Executor viewExecutor, NodeBudget budget) {
+        this.budget = budget;
         this.feedSender = feedSender;
         this.viewExecutor = viewExecutor;
     }
@@ -41,7 +44,7 @@ public final class FeedService extends ReplicaNewsGrpc.ReplicaNewsImplBase {
     @Override
     public StreamObserver<FeedRequest> listen(StreamObserver<FeedUpdate> feed) {
         ServerCallStreamObserver<FeedUpdate> call = (ServerCallStreamObserver<FeedUpdate>) feed;
-        ResponseQueue<FeedUpdate> queue = new ResponseQueue<>(call);
+        ResponseQueue<FeedUpdate> queue = new ResponseQueue<>(call, budget);
         Optional<FeedStream<FeedRequest>> requests =
                 feedSender.get().map(own -> own.open(new Out(queue), viewExecutor));
         // If this side ends the call, gRPC reports it only through this handler.
@@ -74,7 +77,7 @@ public final class FeedService extends ReplicaNewsGrpc.ReplicaNewsImplBase {
     private record Out(ResponseQueue<FeedUpdate> queue) implements FeedStream<FeedUpdate> {
         @Override
         public void send(FeedUpdate feed) {
-            if (queue.waitingBytes() > WAITING_BYTES_MAX) {
+            if (queue.waitingBytes() > WAITING_BYTES_MAX || queue.availableBytes() < 0) {
                 LOG.warn("a node without a replica reads its feed too slowly; its subscribers will be "
                         + "disconnected");
                 end();

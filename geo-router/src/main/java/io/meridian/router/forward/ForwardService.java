@@ -11,6 +11,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.engine.apply.ReadExecution;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
@@ -71,6 +72,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
     private final Executor readers;
     private final LongReads longReads;
     private final BlockedClients blockedClients;
+    private final NodeBudget budget;
     // Null while the node starts.
     private volatile NodeCalls.@Nullable Handler nodeRequests;
 
@@ -89,7 +91,9 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             long waitMillisMax,
             Executor readers,
             LongReads longReads,
-            BlockedClients blockedClients) {
+            BlockedClients blockedClients,
+            NodeBudget budget) {
+        this.budget = budget;
         this.replicas = replicas;
         this.commands = commands;
         this.replyBytesMax = replyBytesMax;
@@ -106,7 +110,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
 
     @Override
     public StreamObserver<ForwardRequest> exchange(StreamObserver<ForwardReply> replies) {
-        Incoming incoming = new Incoming(new ResponseQueue<>((ServerCallStreamObserver<ForwardReply>) replies));
+        Incoming incoming = new Incoming(new ResponseQueue<>((ServerCallStreamObserver<ForwardReply>) replies, budget));
         incoming.answers.add(ForwardReply.getDefaultInstance());
         incoming.answers.requestNext();
         return incoming;

@@ -3,6 +3,9 @@ package io.meridian.router.forward;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.meridian.engine.budget.Backlog;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import java.util.ArrayDeque;
 
 /**
@@ -18,7 +21,11 @@ final class ResponseQueue<T extends MessageLite> {
      */
     static final long BYTES_MAX = 72L << 20;
 
+    /** The limit while the node's budget has no room. */
+    private static final long TIGHT_BYTES_MAX = 16L << 20;
+
     private final ServerCallStreamObserver<T> stream;
+    private final Backlog backlog;
     private final ArrayDeque<T> waiting = new ArrayDeque<>();
     private long bytes;
     // Whether the next request still has to be pulled from gRPC.
@@ -26,7 +33,8 @@ final class ResponseQueue<T extends MessageLite> {
     private boolean isClosed;
 
     /** Takes over the stream's flow control. The first request arrives after {@link #requestNext}. */
-    ResponseQueue(ServerCallStreamObserver<T> stream) {
+    ResponseQueue(ServerCallStreamObserver<T> stream, NodeBudget budget) {
+        this.backlog = new Backlog(budget, Use.REPLIES);
         this.stream = stream;
         stream.disableAutoRequest();
         stream.setOnReadyHandler(this::drain);
@@ -36,7 +44,7 @@ final class ResponseQueue<T extends MessageLite> {
 
     /** The number of bytes still available for read replies. */
     synchronized long availableBytes() {
-        return BYTES_MAX - bytes;
+        return (backlog.hasRoom() ? BYTES_MAX : TIGHT_BYTES_MAX) - bytes;
     }
 
     synchronized long waitingBytes() {
@@ -67,6 +75,7 @@ final class ResponseQueue<T extends MessageLite> {
             bytes -= next.getSerializedSize();
             stream.onNext(next);
         }
+        backlog.resize(bytes);
         if (needsRequest && !isClosed && waiting.isEmpty() && stream.isReady()) {
             needsRequest = false;
             stream.request(1);
@@ -78,6 +87,7 @@ final class ResponseQueue<T extends MessageLite> {
         isClosed = true;
         waiting.clear();
         bytes = 0;
+        backlog.resize(0);
     }
 
     /** Completes the stream. Unsent messages are discarded, because the other side no longer needs them. */

@@ -7,6 +7,7 @@ import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.notify.Effects.Name;
+import io.meridian.router.budget.SharedBudget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>One new element wakes one client, however many are blocked. That client's node then sends the command as an
  * ordinary write if the client is still connected, so nothing is popped for a client that is gone. Safe for any thread.
  *
- * <p>Limit (waiting): Blocked clients of all nodes, registered at a leader | 1/{Serving.REQUEST_BUDGET_DIVISOR * 2} of
+ * <p>Limit (waiting): Blocked clients of all nodes, registered at a leader | 1/{BlockingBudget.HEAP_DIVISOR} of
  * the heap | They register again, at least every {BlockedWrite.PAUSE_MILLIS_MAX}
  */
 public final class BlockedClients {
@@ -95,11 +96,11 @@ public final class BlockedClients {
 
     /**
      * @param nanoClock a monotonic clock
-     * @param bytesMax the heap budget for the commands that are queued here by all nodes
+     * @param heap the budget for the commands that are queued here by all nodes
      */
-    public BlockedClients(LongSupplier nanoClock, long bytesMax) {
+    public BlockedClients(LongSupplier nanoClock, SharedBudget heap) {
         this.nanoClock = nanoClock;
-        this.budget = new BlockingBudget(bytesMax);
+        this.budget = new BlockingBudget(heap);
     }
 
     /**

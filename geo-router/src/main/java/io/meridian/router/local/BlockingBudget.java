@@ -2,24 +2,32 @@
 package io.meridian.router.local;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.Blocking;
 import io.meridian.router.budget.SharedBudget;
 
 /**
  * The heap budget for blocked commands and the keys that they wait for. Safe for any thread.
  *
- * <p>Limit (clients): Blocked commands | One per connection; 1/{Serving.REQUEST_BUDGET_DIVISOR * 2} of the heap per
+ * <p>Limit (clients): Blocked commands | One per connection; 1/{HEAP_DIVISOR} of the heap per
  * node, counting all arguments | Refused
  */
 public final class BlockingBudget {
+    private static final int HEAP_DIVISOR = 32;
+
     /** The estimated heap size of a key's watch and queue, excluding the key itself. */
     private static final int KEY_BYTES = 800;
 
     private final SharedBudget heap;
 
-    /** @param bytesMax the budget for all blocked commands together */
-    public BlockingBudget(long bytesMax) {
-        this.heap = new SharedBudget(bytesMax);
+    public BlockingBudget(SharedBudget heap) {
+        this.heap = heap;
+    }
+
+    /** The part of a node's budget for its own blocked commands, or for those that it registers as a leader. */
+    public static SharedBudget partOf(NodeBudget node) {
+        return new SharedBudget(node, Use.BLOCKED, node.heapBytes() / HEAP_DIVISOR);
     }
 
     /** See {@link SharedBudget#limitOf}. */

@@ -3,14 +3,16 @@ package io.meridian.router.peer;
 
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Args;
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.proto.ClientsRequest;
 import io.meridian.proto.Invalidation;
 import io.meridian.proto.NodeRequest;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Environment;
 import io.meridian.rpc.Broadcast;
 import java.util.ArrayDeque;
@@ -46,11 +48,14 @@ public final class RemoteClients {
     private static final int REQUEST_BYTES = 256;
 
     private final Environment environment;
+    private final NodeBudget budget;
     private final NodeCalls calls;
     private final Supplier<List<String>> otherNodes;
     private final Map<Integer, Limits> byDatabase = new ConcurrentHashMap<>();
 
-    public RemoteClients(NodeCalls calls, Supplier<List<String>> otherNodes, Environment environment) {
+    public RemoteClients(
+            NodeCalls calls, Supplier<List<String>> otherNodes, Environment environment, NodeBudget budget) {
+        this.budget = budget;
         this.calls = calls;
         this.otherNodes = otherNodes;
         this.environment = environment;
@@ -93,18 +98,19 @@ public final class RemoteClients {
     public CompletableFuture<Boolean> invalidate(String node, int database, long client, Reply keys) {
         ByteWriter out = new ByteWriter(64);
         ReplyCodec.write(out, keys);
-        ByteBudget unacknowledged = limitsOf(database).invalidationBytes;
+        SharedBudget unacknowledged = limitsOf(database).invalidationBytes;
         long bytes = (long) REQUEST_BYTES + out.length();
         Invalidation.Builder invalidation = Invalidation.newBuilder()
                 .setDatabase(database)
                 .setClient(client)
                 .setKeys(bytesOf(out));
-        CompletableFuture<Reply> sent = unacknowledged.acquire(bytes) - bytes > unacknowledged.bytesMax()
+        CompletableFuture<Reply> sent = !unacknowledged.acquire(database, bytes)
                 ? CompletableFuture.failedFuture(new IllegalStateException("too many invalidations are in flight"))
                 : calls.call(
                         node,
                         NodeRequest.newBuilder().setInvalidation(invalidation).build());
-        return sent.whenComplete((_, _) -> unacknowledged.release(bytes)).thenApply(Reply.ONE::equals);
+        return sent.whenComplete((_, _) -> unacknowledged.release(database, bytes))
+                .thenApply(Reply.ONE::equals);
     }
 
     private static ByteString bytesOf(ByteWriter out) {
@@ -117,15 +123,19 @@ public final class RemoteClients {
     }
 
     private Limits limitsOf(int database) {
-        return byDatabase.computeIfAbsent(database, _ -> new Limits());
+        return byDatabase.computeIfAbsent(database, _ -> new Limits(budget));
     }
 
     /** One database's requests in flight, limited so that it cannot starve the others. */
     private static final class Limits {
-        final ByteBudget invalidationBytes = new ByteBudget(INVALIDATION_BYTES_MAX);
+        final SharedBudget invalidationBytes;
         // Both guarded by the monitor.
         private final Queue<Runnable> queued = new ArrayDeque<>();
         private int running;
+
+        Limits(NodeBudget budget) {
+            this.invalidationBytes = new SharedBudget(budget, Use.MESSAGES, INVALIDATION_BYTES_MAX);
+        }
 
         void start(Runnable command) {
             synchronized (this) {

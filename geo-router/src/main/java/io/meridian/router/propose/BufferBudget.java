@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.propose;
 
+import io.meridian.engine.budget.Backlog;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import java.util.HashMap;
@@ -41,6 +44,10 @@ public final class BufferBudget {
     /** The bytes that a database may have in flight within its window. */
     private static final long WINDOW_BYTES = 1 << 20;
 
+    /** The limit on bytes while the node's budget has no room. */
+    private static final long TIGHT_BYTES_MAX = 1 << 20;
+
+    private final Backlog backlog;
     private final Set<Backpressure> waitingSessions = new LinkedHashSet<>();
     private long bytes;
     private int commands;
@@ -48,6 +55,10 @@ public final class BufferBudget {
     // Only databases with unanswered commands, and the last one, which the next command usually has too.
     private final Map<Integer, Share> shares = new HashMap<>();
     private @Nullable Share last;
+
+    public BufferBudget(NodeBudget node) {
+        this.backlog = new Backlog(node, Use.COMMANDS);
+    }
 
     /** What one database holds. */
     private static final class Share {
@@ -97,7 +108,8 @@ public final class BufferBudget {
         boolean isSmall = share == null
                 || (share.bytes <= BYTES_MAX / RESERVED_DIVISOR && share.commands < COMMANDS_MAX / RESERVED_DIVISOR);
         int factor = isSmall ? 2 : 1;
-        if (bytes > factor * BYTES_MAX || commands >= factor * COMMANDS_MAX) {
+        boolean isTight = !isSmall && bytes > TIGHT_BYTES_MAX && !backlog.hasRoom();
+        if (isTight || bytes > factor * BYTES_MAX || commands >= factor * COMMANDS_MAX) {
             waitingSessions.add(session);
             return false;
         }
@@ -125,12 +137,14 @@ public final class BufferBudget {
         share.weight += weight;
         bytes += size;
         commands++;
+        backlog.resize(bytes);
     }
 
     /** Releases the budget of one database's answered commands, which had this weight together. */
     public void release(int database, int answered, int weight, long size) {
         commands -= answered;
         bytes -= size;
+        backlog.resize(bytes);
         Share share = find(database);
         if (share != null) {
             share.bytes -= size;

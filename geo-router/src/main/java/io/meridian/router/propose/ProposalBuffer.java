@@ -65,8 +65,8 @@ public final class ProposalBuffer {
     private final LateReads lateReads = new LateReads();
     private final EarlyReads earlyReads = new EarlyReads();
     private final AwakeDatabases awake = new AwakeDatabases();
-    private final BufferBudget budget = new BufferBudget();
-    private final BufferBudget readBudget = new BufferBudget();
+    private final BufferBudget budget;
+    private final BufferBudget readBudget;
     private @Nullable InflightBatch open;
     // Set when the leader rejects writes because its disk is full. Cleared when it accepts one again.
     private boolean isDiskFull;
@@ -90,6 +90,8 @@ public final class ProposalBuffer {
             Counters counters,
             TimeBudgets timeBudgets) {
         this.context = context;
+        this.budget = new BufferBudget(context.budget());
+        this.readBudget = new BufferBudget(context.budget());
         this.loop = loop;
         this.route = route;
         this.peers = peers;

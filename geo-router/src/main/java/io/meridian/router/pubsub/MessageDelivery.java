@@ -5,6 +5,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.Session.PubSub.Kind;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Message;
@@ -50,7 +52,7 @@ final class MessageDelivery {
     private final Map<Channel, Set<Subscriptions>> channels = new TreeMap<>();
     // Only databases that have patterns or a backlog.
     private final Map<Integer, Patterns> databases = new HashMap<>();
-    private final SharedBudget backlogBytes = new SharedBudget(BACKLOG_BYTES_MAX);
+    private final SharedBudget backlogBytes;
     private long entry;
 
     private record Pattern(Glob glob, Set<Subscriptions> sessions) {}
@@ -72,7 +74,8 @@ final class MessageDelivery {
     }
 
     /** @param overflowed called for a database whose waiting messages were dropped */
-    MessageDelivery(Loop loop, PubSubRegistry registry, IntConsumer overflowed) {
+    MessageDelivery(Loop loop, PubSubRegistry registry, IntConsumer overflowed, NodeBudget budget) {
+        this.backlogBytes = new SharedBudget(budget, Use.MESSAGES, BACKLOG_BYTES_MAX);
         this.loop = loop;
         this.registry = registry;
         this.overflowed = overflowed;

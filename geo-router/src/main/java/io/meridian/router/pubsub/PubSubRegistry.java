@@ -7,6 +7,8 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.Session.PubSub.Kind;
 import io.meridian.engine.command.Spec;
 import io.meridian.router.budget.SharedBudget;
@@ -25,9 +27,11 @@ import org.jspecify.annotations.Nullable;
  * The node-wide registry of subscriptions, with the subscriber count of each. Messages are delivered by each event
  * loop's {@link Subscribers}. Safe for any thread.
  *
- * <p>Limit (clients): Subscriptions, per node | 1/{Serving.REQUEST_BUDGET_DIVISOR * 2} of the heap | Refused
+ * <p>Limit (clients): Subscriptions, per node | 1/{HEAP_DIVISOR} of the heap | Refused
  */
 public final class PubSubRegistry {
+    private static final int HEAP_DIVISOR = 32;
+
     /** The estimated heap size of a subscription, excluding its name and its compiled pattern. */
     private static final int OVERHEAD_BYTES = 256;
 
@@ -43,9 +47,8 @@ public final class PubSubRegistry {
     private final SharedBudget heap;
     private final ChangeInterests changeInterests;
 
-    /** @param bytesMax the heap budget for the subscriptions of all clients */
-    public PubSubRegistry(long bytesMax, ChangeInterests changeInterests) {
-        this.heap = new SharedBudget(bytesMax);
+    public PubSubRegistry(NodeBudget node, ChangeInterests changeInterests) {
+        this.heap = new SharedBudget(node, Use.SUBSCRIPTIONS, node.heapBytes() / HEAP_DIVISOR);
         this.changeInterests = changeInterests;
         for (Kind kind : Kind.values()) {
             subscriptions.put(kind, new ConcurrentSkipListMap<>());

@@ -2,14 +2,15 @@
 package io.meridian.router.pubsub;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.family.pubsub.SubscriberCommands;
 import io.meridian.engine.pubsub.Topic;
 import io.meridian.metadata.Catalog;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.pubsub.PubSubRegistry.Channel;
@@ -227,7 +228,8 @@ public final class SubscriberReports {
     private final class GroupReports {
         private final GroupRoute route;
         private final int database;
-        private final ByteBudget inFlightBytes = new ByteBudget(IN_FLIGHT_BYTES_MAX);
+        private final SharedBudget inFlightBytes =
+                new SharedBudget(context.budget(), Use.COMMANDS, IN_FLIGHT_BYTES_MAX);
         // Set without the monitor, because answers arrive on the applier's thread.
         private volatile boolean hasFailed;
         private Reported reported = Reported.UNKNOWN;
@@ -253,7 +255,8 @@ public final class SubscriberReports {
             if (hasFailed || (changes.isEmpty() && reported != Reported.UNKNOWN)) {
                 return;
             }
-            if (inFlightBytes.used() > inFlightBytes.bytesMax()) {
+            if (inFlightBytes.used() > inFlightBytes.bytesMax()
+                    || (inFlightBytes.used() > 0 && !inFlightBytes.nodeAdmits(database, 0))) {
                 hasFailed = true;
             } else if (reported == Reported.ALL && registry.hasSubscribers(database)) {
                 report(changes, false);
@@ -291,21 +294,21 @@ public final class SubscriberReports {
             CommandBatch batch = new CommandBatch(process, ++sequence);
             batch.write(database, 0, context.commands().require(line).spec(), line);
             long bytes = (long) BATCH_BYTES + CommandCodec.sizeOf(line);
-            inFlightBytes.acquire(bytes);
+            var _ = inFlightBytes.acquire(database, bytes);
             new InternalBatch(route) {
                 @Override
                 public void applied(Reply[] replies, long incarnation, long index, boolean isDuplicate) {
                     if (!replies[0].equals(Reply.OK)) {
                         notApplied(replies[0].toString());
                     }
-                    inFlightBytes.release(bytes);
+                    inFlightBytes.release(database, bytes);
                 }
 
                 @Override
                 public void onFailure(String reason) {
                     attempt.incrementAndGet();
                     notApplied(reason);
-                    inFlightBytes.release(bytes);
+                    inFlightBytes.release(database, bytes);
                 }
             }.send(peers, batch, attempt.get());
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.pubsub;
 
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.notify.Effects.Change;
 import io.meridian.engine.notify.Effects.Effect;
 import io.meridian.engine.notify.Effects.Message;
@@ -42,7 +44,7 @@ public final class Subscribers {
     private final TrackingTable trackingTable;
     private final NotificationFilter notificationFilter;
     private final MessageDelivery delivery;
-    private final SharedBudget waitingBytes = new SharedBudget(WAITING_BYTES_MAX);
+    private final SharedBudget waitingBytes;
     // The databases that have subscribers on this loop. Most messages have none.
     private final DatabaseCounts databases = new DatabaseCounts();
     private final DatabaseCounts notificationDatabases = new DatabaseCounts();
@@ -56,10 +58,15 @@ public final class Subscribers {
 
     /** @param notificationFilter selects the keyspace notifications to deliver */
     public Subscribers(
-            Loop loop, PubSubRegistry registry, TrackingTable trackingTable, NotificationFilter notificationFilter) {
+            Loop loop,
+            PubSubRegistry registry,
+            TrackingTable trackingTable,
+            NotificationFilter notificationFilter,
+            NodeBudget budget) {
         this.loop = loop;
+        this.waitingBytes = new SharedBudget(budget, Use.MESSAGES, WAITING_BYTES_MAX);
         this.trackingTable = trackingTable;
-        this.delivery = new MessageDelivery(loop, registry, this::overflowed);
+        this.delivery = new MessageDelivery(loop, registry, this::overflowed, budget);
         this.notificationFilter = notificationFilter;
     }
 

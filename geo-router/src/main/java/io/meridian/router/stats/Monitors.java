@@ -2,13 +2,14 @@
 package io.meridian.router.stats;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.report.ScriptReport;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Connection;
 import io.meridian.router.common.Loop;
@@ -54,15 +55,17 @@ public final class Monitors {
     // Checked by every command. This is the only cost while there is no monitor.
     private volatile boolean isAny;
 
-    private record Monitor(ClientState clientState, Loop loop, Connection connection, ByteBudget waitingBytes) {
+    private record Monitor(ClientState clientState, Loop loop, Connection connection, SharedBudget waitingBytes) {
         void show(Reply.Status line) {
             int bytes = line.text().length();
-            if (waitingBytes.acquire(bytes) > waitingBytes.bytesMax()) {
+            int database = clientState.databaseId();
+            if (!waitingBytes.acquire(database, bytes) || waitingBytes.used() > waitingBytes.bytesMax()) {
+                waitingBytes.release(database, bytes);
                 connection.kill();
                 return;
             }
             loop.run(() -> {
-                waitingBytes.release(bytes);
+                waitingBytes.release(database, bytes);
                 connection.push(line);
             });
         }
@@ -80,7 +83,11 @@ public final class Monitors {
     synchronized void add(ClientState clientState, Loop loop, Connection connection) {
         if (databases.putIfAbsent(clientState, clientState.databaseId()) == null) {
             List<Monitor> all = new ArrayList<>(of(clientState.databaseId()));
-            all.add(new Monitor(clientState, loop, connection, new ByteBudget(WAITING_BYTES_MAX)));
+            all.add(new Monitor(
+                    clientState,
+                    loop,
+                    connection,
+                    new SharedBudget(context.budget(), Use.MESSAGES, WAITING_BYTES_MAX)));
             monitors.put(clientState.databaseId(), List.copyOf(all));
             isAny = true;
         }

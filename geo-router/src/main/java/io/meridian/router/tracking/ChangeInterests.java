@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.tracking;
 
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.router.budget.SharedBudget;
@@ -16,6 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>A client that registers an interest and then reads misses no later change of what it read.
  */
 public final class ChangeInterests implements Effects.Interest {
+    /** Tracked keys and prefixes may take the heap divided by this. */
+    private static final int HEAP_DIVISOR = 32;
+
     private final SharedBudget budget;
     private final AtomicInteger count = new AtomicInteger();
     // Reference counts of clients and subscriptions: for any change in a database, for all changes in it, and for
@@ -30,9 +35,8 @@ public final class ChangeInterests implements Effects.Interest {
     // forever.
     private final ConcurrentMap<Integer, Integer> downstream = new ConcurrentHashMap<>();
 
-    /** @param bytesMax the heap budget for tracked keys and prefixes */
-    public ChangeInterests(long bytesMax) {
-        this.budget = new SharedBudget(bytesMax);
+    public ChangeInterests(NodeBudget node) {
+        this.budget = new SharedBudget(node, Use.TRACKING, node.heapBytes() / HEAP_DIVISOR);
     }
 
     /** The keys that clients track. */

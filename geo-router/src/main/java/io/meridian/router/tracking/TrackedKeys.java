@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrackedKeys implements Session.Tracking {
     /**
      * Limit (clients): {@code CLIENT TRACKING} | {KEYS_MAX} keys and {TrackingCommands.PREFIXES_MAX} prefixes per
-     * client; 1/{Serving.REQUEST_BUDGET_DIVISOR * 2} of the heap in total | A key is invalidated; a prefix is refused
+     * client; 1/{ChangeInterests.HEAP_DIVISOR} of the heap in total | A key is invalidated; a prefix is refused
      */
     private static final int KEYS_MAX = 100_000;
     /** The estimated heap overhead of a tracked key or prefix. */

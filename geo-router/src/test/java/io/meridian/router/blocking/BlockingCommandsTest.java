@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.local.BlockedClients;
 import java.util.ArrayList;
 import java.util.List;
@@ -397,7 +398,7 @@ final class BlockingCommandsTest extends BlockingFixture {
     /** The leader's budget is shared by the clients of all nodes. */
     @Test
     void clientThatCannotBeQueuedPopsWhatIsAvailableWhenItPolls() {
-        BlockedClients queues = new BlockedClients(time::nanos, 1_000);
+        BlockedClients queues = new BlockedClients(time::nanos, SharedBudget.standalone(1_000));
         List<String> outcomes = new ArrayList<>();
         Runnable first = block(queues, "first", outcomes);
 
@@ -416,7 +417,7 @@ final class BlockingCommandsTest extends BlockingFixture {
     /** It releases its wake-up only after it is queued again. */
     @Test
     void clientWhoseWakeupFoundNothingCanQueueAgain() {
-        BlockedClients queues = new BlockedClients(time::nanos, 1_000);
+        BlockedClients queues = new BlockedClients(time::nanos, SharedBudget.standalone(1_000));
         List<String> outcomes = new ArrayList<>();
         Runnable first = block(queues, "first", outcomes);
         writer.send("RPUSH q a");
@@ -481,7 +482,7 @@ final class BlockingCommandsTest extends BlockingFixture {
     /** The woken client's node hangs or is unreachable, and the next client must not wait for it. */
     @Test
     void unusedWakeupPassesToTheNextClient() {
-        BlockedClients queues = new BlockedClients(time::nanos, 1 << 24);
+        BlockedClients queues = new BlockedClients(time::nanos, SharedBudget.standalone(1 << 24));
         List<String> outcomes = new ArrayList<>();
         var _ = block(queues, "hangs", outcomes);
         var _ = block(queues, "next", outcomes);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class SharedBudgetTest {
     private static final int CREATED = 70_000;
 
-    private final SharedBudget budget = new SharedBudget(800);
+    private final SharedBudget budget = SharedBudget.standalone(800);
 
     @Test
     void createdDatabaseGetsAnEighthAndAConfiguredOneTheRest() {

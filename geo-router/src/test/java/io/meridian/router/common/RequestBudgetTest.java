@@ -4,6 +4,8 @@ package io.meridian.router.common;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class RequestBudgetTest {
     private static final long MIB = 1 << 20;
 
-    private final RequestBudget budget = new RequestBudget(10 * MIB);
+    private final NodeBudget node = NodeBudget.ofHeap(1L << 30);
+    private final RequestBudget budget = new RequestBudget(node, 10 * MIB);
     private final List<String> granted = new ArrayList<>();
 
     private RequestBudget.Share share(String name) {
@@ -20,6 +23,20 @@ class RequestBudgetTest {
 
     private RequestBudget.Share created(int number, String name) {
         return budget.share(() -> DatabaseIds.CONFIGURED_MAX + number, () -> granted.add(name));
+    }
+
+    @Test
+    void whileTheNodeIsFullOnlyTheTurnProceedsAndTheOthersFollowOnceItHasRoom() {
+        node.acquire(Use.QUERIES, 1, node.bytesMax());
+        RequestBudget.Share first = budget.share(() -> 0, () -> {});
+        RequestBudget.Share second = budget.share(() -> 0, () -> {});
+
+        assertThat(first.request(4 * MIB)).isTrue();
+        assertThat(second.request(4 * MIB)).isFalse();
+        node.release(Use.QUERIES, 1, node.bytesMax());
+        budget.tick();
+
+        assertThat(node.used(Use.REQUESTS)).isEqualTo(8 * MIB);
     }
 
     @Test

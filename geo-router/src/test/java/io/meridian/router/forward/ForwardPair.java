@@ -11,12 +11,14 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.Batches;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
@@ -91,7 +93,8 @@ final class ForwardPair implements AutoCloseable {
                         60_000,
                         action -> readers.execute(action),
                         new LongReads(Environment.of(NodeClock.ofSystem())),
-                        new BlockedClients(System::nanoTime, 1 << 24)))
+                        new BlockedClients(System::nanoTime, SharedBudget.standalone(1 << 24)),
+                        NodeBudget.ofHeap(1L << 34)))
                 .build()
                 .start();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())

@@ -8,8 +8,10 @@ import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.meridian.engine.Args;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.placement.Layout;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
@@ -39,7 +41,8 @@ final class ForwardedBlockingTest {
                         1_000,
                         Runnable::run,
                         new LongReads(Environment.of(NodeClock.ofSystem())),
-                        new BlockedClients(System::nanoTime, 1 << 24)))
+                        new BlockedClients(System::nanoTime, SharedBudget.standalone(1 << 24)),
+                        NodeBudget.ofHeap(1L << 34)))
                 .build()
                 .start();
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())

@@ -10,12 +10,14 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
@@ -62,7 +64,8 @@ class ForwardedLongReadTest {
                         60_000,
                         handlers,
                         new LongReads(Environment.of(NodeClock.ofSystem())),
-                        new BlockedClients(System::nanoTime, 1 << 24)))
+                        new BlockedClients(System::nanoTime, SharedBudget.standalone(1 << 24)),
+                        NodeBudget.ofHeap(1L << 34)))
                 .build()
                 .start();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.proto.Answer;
 import io.meridian.proto.ForwardReply;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Responses to a node that reads slowly. */
 class ResponseQueueTest {
     private final Network network = new Network();
-    private final ResponseQueue<ForwardReply> queue = new ResponseQueue<>(network);
+    private final ResponseQueue<ForwardReply> queue = new ResponseQueue<>(network, NodeBudget.ofHeap(1L << 34));
 
     @Test
     void requestIsReadOnlyWhileNoResponseIsQueued() {

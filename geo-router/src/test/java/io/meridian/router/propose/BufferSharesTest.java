@@ -3,6 +3,7 @@ package io.meridian.router.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.testing.SilentConnection;
@@ -13,7 +14,7 @@ final class BufferSharesTest {
     private static final int NOISY = 0;
     private static final int NEIGHBOUR = 1;
 
-    private final BufferBudget budget = new BufferBudget();
+    private final BufferBudget budget = new BufferBudget(NodeBudget.ofHeap(NodeBudget.HEAP_BYTES_MIN));
     private int resumed;
     private final Backpressure session = new Backpressure(
             new SilentConnection() {

@@ -16,6 +16,7 @@ import io.meridian.router.Router;
 import io.meridian.router.RouterSession;
 import io.meridian.router.Routers;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.RouterErrors;
@@ -54,7 +55,7 @@ class ReadAfterWriteTest {
             new RouterHost(),
             new Counters(AllCommands.TABLE, Environment.of(NodeClock.ofSystem())),
             SingleNode.tokens(),
-            new BlockedClients(time::nanos, 1 << 24),
+            new BlockedClients(time::nanos, SharedBudget.standalone(1 << 24)),
             new LongReads(Environment.of(NodeClock.ofSystem())),
             time.environment(new AtomicLong(1)::getAndIncrement));
     private final LoopContext loopContext = router.loopContext(time.loop());

@@ -18,6 +18,7 @@ import io.meridian.router.Router;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.acl.SigningKeys;
 import io.meridian.router.audit.AuditEvent;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
@@ -72,16 +73,12 @@ public final class SingleNode implements AutoCloseable {
             long requestBudgetBytes,
             CommandTable commands,
             long requestMillis) {
+        // As one of many in its process, so that a small limit on requests does not shrink the whole budget.
+        NodeBudget budget = new NodeBudget(16 * requestBudgetBytes, 0, 64);
         this.replica = new EngineReplica("us/0", "us-1", commands);
         credentials.signed().enable(new SigningKeys(AccessToken.of("the-signing-secret"), "test"));
         this.router = new Router(
-                new Router.Settings(
-                        "us-1",
-                        requestMillis,
-                        requestMillis,
-                        KEY_BYTES_MAX,
-                        queueBytesMax,
-                        new NodeBudget(16 * requestBudgetBytes, 0, 1)),
+                new Router.Settings("us-1", requestMillis, requestMillis, KEY_BYTES_MAX, queueBytesMax, budget),
                 Topologies.of("us us-1"),
                 Map.of("us/0", replica),
                 credentials,
@@ -89,7 +86,7 @@ public final class SingleNode implements AutoCloseable {
                 new RouterHost(commands),
                 new Counters(commands, this::audit, Optional.empty(), Environment.of(NodeClock.ofSystem())),
                 tokens(),
-                new BlockedClients(System::nanoTime, 1 << 24),
+                new BlockedClients(System::nanoTime, SharedBudget.standalone(1 << 24)),
                 new LongReads(Environment.of(NodeClock.ofSystem())),
                 Environment.of(NodeClock.ofSystem()));
     }

@@ -50,10 +50,10 @@ final class Cleaner {
     private long untilOffset;
     private long freedBytes;
 
-    Cleaner(RunContext context, CompactionJob job, int keysMax) {
+    Cleaner(RunContext context, CompactionJob job, KeyMap keys) {
         this.context = context;
         this.job = job;
-        this.keys = new KeyMap(keysMax);
+        this.keys = keys;
         this.scanner = new PartitionScanner(context, job);
         this.untilOffset = job.pass().untilOffset();
     }

@@ -6,6 +6,9 @@ import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.segment.SegmentReader.Range;
@@ -70,6 +73,7 @@ public final class Compactor implements AutoCloseable {
     private final SegmentReader segments;
     private final RateLimit rate;
     private final Copies copies;
+    private final NodeBudget budget;
     private final int keysMax;
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
@@ -107,17 +111,17 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** A compactor that waits for no other region. */
-    public Compactor(LeaderServices leaders, SegmentReader segments, RateLimit rate, long heapBytes) {
-        this(leaders, segments, rate, (_, _) -> {}, heapBytes);
+    public Compactor(LeaderServices leaders, SegmentReader segments, RateLimit rate, NodeBudget budget) {
+        this(leaders, segments, rate, (_, _) -> {}, budget);
     }
 
-    /** @param heapBytes the node's share of the heap */
-    public Compactor(LeaderServices leaders, SegmentReader segments, RateLimit rate, Copies copies, long heapBytes) {
+    public Compactor(LeaderServices leaders, SegmentReader segments, RateLimit rate, Copies copies, NodeBudget budget) {
+        this.budget = budget;
         this.copies = copies;
         this.leaders = leaders;
         this.segments = segments;
         this.rate = rate;
-        this.keysMax = KeyMap.keysIn(Math.min(heapBytes / KEY_MAP_HEAP_DIVISOR, KEY_MAP_BYTES_MAX));
+        this.keysMax = KeyMap.keysIn(Math.min(budget.heapBytes() / KEY_MAP_HEAP_DIVISOR, KEY_MAP_BYTES_MAX));
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -158,8 +162,8 @@ public final class Compactor implements AutoCloseable {
             return false;
         }
         String partition = job.topic().name() + "-" + job.partition() + " of database " + leadership.database();
-        try {
-            Cleaner cleaner = new Cleaner(new Context(leadership), job, keysMax);
+        try (Reservation memory = budget.reserve(Use.COMPACTION, leadership.database())) {
+            Cleaner cleaner = new Cleaner(new Context(leadership), job, new KeyMap(keysMax, memory));
             boolean hasMore = cleaner.run();
             runs.increment();
             freedBytes.add(Math.max(0, cleaner.freedBytes()));

@@ -2,6 +2,7 @@
 package io.meridian.kafka.compaction;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.Reservation;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -21,12 +22,15 @@ final class KeyMap {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final int keysMax;
+    private final Reservation memory;
     private final byte[] salt = new byte[16];
     private final MessageDigest digest = newDigest();
     private long[] entries = new long[FIRST_SLOTS * WORDS];
     private int keys;
 
-    KeyMap(int keysMax) {
+    /** @param memory is charged as the map grows; the map is full once that is refused */
+    KeyMap(int keysMax, Reservation memory) {
+        this.memory = memory;
         this.keysMax = keysMax;
         RANDOM.nextBytes(salt);
     }
@@ -46,12 +50,10 @@ final class KeyMap {
         long high = hash.getLong();
         long low = hash.getLong();
         if (entries[find(high, low) + 2] == 0) {
-            if (keys == keysMax) {
+            if (keys == keysMax || (keys == keysMaxOf(entries.length / WORDS) && !tryGrow())) {
                 return false;
             }
-            if (++keys > keysMaxOf(entries.length / WORDS)) {
-                grow();
-            }
+            keys++;
         }
         store(high, low, offset + 1);
         return true;
@@ -87,14 +89,19 @@ final class KeyMap {
         entries[at + 2] = value;
     }
 
-    private void grow() {
+    private boolean tryGrow() {
         long[] old = entries;
+        if (!memory.tryCharge(2L * old.length * Long.BYTES)) {
+            return false;
+        }
         entries = new long[2 * old.length];
         for (int at = 0; at < old.length; at += WORDS) {
             if (old[at + 2] != 0) {
                 store(old[at], old[at + 1], old[at + 2]);
             }
         }
+        memory.release(memory.bytes() - (long) entries.length * Long.BYTES);
+        return true;
     }
 
     private static MessageDigest newDigest() {

@@ -61,7 +61,7 @@ final class InstanceRunner {
     }
 
     private void charge(long bytes) {
-        if (!running.heap().tryAcquire(leadership.database(), bytes - heapBytes)) {
+        if (!running.tryAcquire(leadership.database(), bytes - heapBytes)) {
             throw Errors.POLICY_VIOLATION.exception(
                     "too many consumer instances; delete some, or wait until the idle ones expire");
         }

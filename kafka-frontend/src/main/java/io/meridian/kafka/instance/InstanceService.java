@@ -4,6 +4,7 @@ package io.meridian.kafka.instance;
 import io.meridian.control.common.ControlException;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.codec.RecordTypes;
 import io.meridian.kafka.api.KafkaErrors;
@@ -57,10 +58,10 @@ public final class InstanceService implements LeaderService, AutoCloseable {
     private record Envelope(String type, Bytes call) {}
 
     /** @param heapBytesMax for all instances that this node runs */
-    public InstanceService(LeaderServices leaders, long heapBytesMax) {
+    public InstanceService(LeaderServices leaders, NodeBudget node, long heapBytesMax) {
         this.leaders = leaders;
         this.running = new RunningInstances(
-                new PerDatabaseLimit(Math.min(DATABASE_BYTES_MAX, heapBytesMax / DATABASE_SHARES), heapBytesMax));
+                new PerDatabaseLimit(Math.min(DATABASE_BYTES_MAX, heapBytesMax / DATABASE_SHARES), heapBytesMax), node);
     }
 
     /**

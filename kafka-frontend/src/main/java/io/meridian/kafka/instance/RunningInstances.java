@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.instance;
 
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.topic.instance.ConsumerInstance.Name;
 import io.meridian.router.budget.PerDatabaseLimit;
 import java.util.HashMap;
@@ -11,18 +13,28 @@ import java.util.function.Supplier;
 /** The instances that this node runs, by database. Thread-safe. */
 final class RunningInstances {
     private final PerDatabaseLimit heap;
+    private final NodeBudget node;
 
     /** Guarded by the monitor. It has no empty map. */
     private final Map<Integer, Map<Name, InstanceRunner>> databases = new HashMap<>();
 
     private volatile boolean isClosed;
 
-    RunningInstances(PerDatabaseLimit heap) {
+    RunningInstances(PerDatabaseLimit heap, NodeBudget node) {
+        this.node = node;
         this.heap = heap;
     }
 
-    PerDatabaseLimit heap() {
-        return heap;
+    /** Acquires heap for instances if it fits. A negative amount is a release, and always fits. */
+    boolean tryAcquire(int database, long bytes) {
+        if (!heap.tryAcquire(database, bytes)) {
+            return false;
+        }
+        boolean fitsNode = node.tryAcquire(Use.CONSUMERS, database, bytes);
+        if (!fitsNode) {
+            heap.release(database, bytes);
+        }
+        return fitsNode;
     }
 
     synchronized boolean hasAny(int database) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.rest;
 
+import io.meridian.engine.budget.Use;
 import io.meridian.http.ErrorFormat;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
@@ -63,7 +64,7 @@ public final class RestGateway {
     /** @param responseBytesMax the budget for the records from which responses are being built */
     public RestGateway(KafkaNode node, RecordProducer producer, InstanceService instances, long responseBytesMax) {
         this.node = node;
-        this.responseMemory = new SharedBudget(responseBytesMax);
+        this.responseMemory = new SharedBudget(node.router().budget(), Use.REPLIES, responseBytesMax);
         this.routes = Routes.of(RestEndpoint.all(producer, instances).stream()
                 .map(this::register)
                 .toArray(Route[]::new));

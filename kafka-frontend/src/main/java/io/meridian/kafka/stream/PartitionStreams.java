@@ -4,6 +4,7 @@ package io.meridian.kafka.stream;
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.family.stream.PartitionRead;
 import io.meridian.engine.topic.model.PartitionKey;
 import io.meridian.kafka.api.DatabasePermits;
@@ -47,7 +48,7 @@ public final class PartitionStreams implements PartitionReader {
     /** @param budgetBytes the memory for all replies that are being built */
     public PartitionStreams(KafkaNode node, long budgetBytes) {
         this.node = node;
-        this.budget = new SharedBudget(Math.max(budgetBytes, BUDGET_BYTES_MIN));
+        this.budget = new SharedBudget(node.router().budget(), Use.REPLIES, Math.max(budgetBytes, BUDGET_BYTES_MIN));
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.wire;
 
+import io.meridian.engine.budget.Use;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.router.budget.SharedBudget;
@@ -44,8 +45,8 @@ public final class KafkaServer implements AutoCloseable {
                 table,
                 limits,
                 origins,
-                new SharedBudget(limits.budgetBytes()),
-                new SharedBudget(limits.budgetBytes()),
+                new SharedBudget(node.router().budget(), Use.KAFKA_REQUESTS, limits.budgetBytes()),
+                new SharedBudget(node.router().budget(), Use.REPLIES, limits.budgetBytes()),
                 new RequestCounts(table.all()),
                 node.router().clock());
         WarmUp.run(shared.apis().all(), node.router().clock());

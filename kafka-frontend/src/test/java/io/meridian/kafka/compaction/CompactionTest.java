@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.segment.Segment;
@@ -311,7 +313,8 @@ final class CompactionTest {
 
     @Test
     void aFullKeyMapTakesNoNewKeyButUpdatesItsOwn() {
-        KeyMap keys = new KeyMap(1_000);
+        KeyMap keys =
+                new KeyMap(1_000, NodeBudget.ofHeap(NodeBudget.HEAP_BYTES_MIN).reserve(Use.COMPACTION, 1));
         for (int i = 0; i < 1_000; i++) {
             assertThat(keys.put(Bytes.of("k" + i), i)).isTrue();
         }

@@ -3,6 +3,9 @@ package io.meridian.kafka.compaction;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
@@ -172,7 +175,9 @@ final class TestPartition implements RunContext {
         if (job.isPresent()) {
             runs++;
             try {
-                var _ = new Cleaner(this, job.get(), keysMax).run();
+                Reservation memory =
+                        NodeBudget.ofHeap(NodeBudget.HEAP_BYTES_MIN).reserve(Use.COMPACTION, 1);
+                var _ = new Cleaner(this, job.get(), new KeyMap(keysMax, memory)).run();
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }

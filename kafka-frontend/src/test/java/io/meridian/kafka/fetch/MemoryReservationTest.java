@@ -8,7 +8,7 @@ import io.meridian.time.NodeClock;
 import org.junit.jupiter.api.Test;
 
 final class MemoryReservationTest {
-    private final SharedBudget budget = new SharedBudget(800);
+    private final SharedBudget budget = SharedBudget.standalone(800);
     private final MemoryReservation first = new MemoryReservation(budget, 0, 0, NodeClock.ofSystem());
     private final MemoryReservation second = new MemoryReservation(budget, 0, 0, NodeClock.ofSystem());
 

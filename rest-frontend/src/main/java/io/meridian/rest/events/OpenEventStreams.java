@@ -4,6 +4,8 @@ package io.meridian.rest.events;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
+import io.meridian.engine.budget.Backlog;
+import io.meridian.engine.budget.Use;
 import io.meridian.router.LoopContext;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,6 +43,7 @@ public final class OpenEventStreams {
     private static final Reply.Failure STOPPING = FailureKind.CLUSTERDOWN.failure("this node is stopping");
 
     private final LoopContext loopContext;
+    private final Backlog backlog;
     private final ScheduledExecutorService loop;
     // Ordered by last activity, with the longest silent stream first.
     private final LinkedHashSet<EventStream> open = new LinkedHashSet<>();
@@ -86,6 +89,7 @@ public final class OpenEventStreams {
 
     public OpenEventStreams(LoopContext loopContext, ScheduledExecutorService loop) {
         this.loopContext = loopContext;
+        this.backlog = new Backlog(loopContext.budget(), Use.MESSAGES);
         this.loop = loop;
     }
 
@@ -102,12 +106,14 @@ public final class OpenEventStreams {
     /** Adjusts the total of queued bytes. */
     void adjustQueued(long delta) {
         queuedBytes += delta;
+        // What exceeds the limit is one message that many clients share, or their reduced queues.
+        backlog.resize(Math.min(queuedBytes, TOTAL_QUEUED_BYTES_MAX));
         wakeLater();
     }
 
     /** Whether the shared budget is exhausted, so that each client gets only a small queue. */
     boolean isExhausted() {
-        return queuedBytes >= TOTAL_QUEUED_BYTES_MAX;
+        return queuedBytes >= TOTAL_QUEUED_BYTES_MAX || (queuedBytes > QUEUED_BYTES_MAX && !backlog.hasRoom());
     }
 
     /** Resumes a stream once the budget is no longer {@link #isExhausted exhausted}. */
@@ -165,6 +171,7 @@ public final class OpenEventStreams {
         lastText.forget();
         lastBase64.forget();
         lastCustom = null;
+        wakeLater();
         sendKeepAlives();
         isTicking = !open.isEmpty();
         if (isTicking) {

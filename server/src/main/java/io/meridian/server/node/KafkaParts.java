@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.kafka.KafkaApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
@@ -60,7 +62,7 @@ public final class KafkaParts implements AutoCloseable {
 
     private final KafkaNode node;
     private final LeaderServices leaders;
-    private final Shards shards = new Shards();
+    private final Shards shards;
     private final GroupRequests groups;
     private final List<KafkaApi> apis;
     private final Compactor compactor;
@@ -70,13 +72,10 @@ public final class KafkaParts implements AutoCloseable {
     private final RestGateway rest;
     private volatile Optional<KafkaServer> server = Optional.empty();
 
-    KafkaParts(
-            NodeConfig config,
-            Supplier<Topology> topology,
-            Store store,
-            Router router,
-            LeaderServices leaders,
-            long heapBytes) {
+    KafkaParts(NodeConfig config, Supplier<Topology> topology, Store store, Router router, LeaderServices leaders) {
+        NodeBudget budget = router.budget();
+        long heapBytes = budget.heapBytes();
+        this.shards = new Shards(budget);
         this.node = new KafkaNode(
                 router,
                 topology,
@@ -89,7 +88,7 @@ public final class KafkaParts implements AutoCloseable {
         this.leaders = leaders;
         leaders.register(Shards.SERVICE, shards);
         this.groups = GroupRequests.of(leaders);
-        this.instances = new InstanceService(leaders, heapBytes / REST_HEAP_DIVISOR);
+        this.instances = new InstanceService(leaders, budget, heapBytes / REST_HEAP_DIVISOR);
         leaders.register(InstanceService.SERVICE, instances);
         this.producer = new RecordProducer(router);
         this.rest = new RestGateway(node, producer, instances, heapBytes / REST_HEAP_DIVISOR);
@@ -99,7 +98,7 @@ public final class KafkaParts implements AutoCloseable {
                 node.segments(),
                 new Throttle(store.clock(), config.kafka().compactionBytesPerSecond())::pass,
                 new RegionCopies(store, topology),
-                store.walkMemory().heapBytes());
+                budget);
         this.maintenance = new Maintenance(router, node.policies(), compactor::check);
     }
 
@@ -145,7 +144,7 @@ public final class KafkaParts implements AutoCloseable {
                 groups,
                 producer,
                 shared.loops().group()::next,
-                new SharedBudget(shared.heapBytes() / REST_HEAP_DIVISOR),
+                new SharedBudget(node.router().budget(), Use.REPLIES, shared.heapBytes() / REST_HEAP_DIVISOR),
                 config.limits().requestBytes());
     }
 

@@ -26,6 +26,7 @@ import io.meridian.router.forward.FeedService;
 import io.meridian.router.forward.ForwardClient;
 import io.meridian.router.forward.ForwardService;
 import io.meridian.router.local.BlockedClients;
+import io.meridian.router.local.BlockingBudget;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.token.SessionTokens;
@@ -65,11 +66,6 @@ public final class Serving implements AutoCloseable {
     private static final long IDLE_MILLIS = 1_000;
     /** How often the certificate files are checked for changes. */
     private static final long CERTIFICATES_MILLIS = 10_000;
-    /**
-     * Large requests may use up to 1/N of a node's heap, and client names up to twice that (see
-     * {@link Router.Settings}). With the default maxmemory, a fifth is left for everything else.
-     */
-    private static final long REQUEST_BUDGET_DIVISOR = 16;
 
     private final NodeClock clock;
     private final NodeConfig config;
@@ -132,8 +128,7 @@ public final class Serving implements AutoCloseable {
             this.metadata =
                     new MetadataLoader(config.control(), found, store, new MetadataClient(peers, shared.addresses()));
             components.add("metadata loader", metadata);
-            BlockedClients blockedClients =
-                    new BlockedClients(clock::nanos, shared.heapBytes() / REQUEST_BUDGET_DIVISOR / 2);
+            BlockedClients blockedClients = new BlockedClients(clock::nanos, BlockingBudget.partOf(budget));
             CompletableFuture<NodeRequests> otherNodes = new CompletableFuture<>();
             this.embeddings = components.add("embeddings", new RemoteEmbeddings(config.embeddings(), clock));
             this.indexes = new IndexParts(
@@ -154,7 +149,8 @@ public final class Serving implements AutoCloseable {
                     config.timeouts().request().toMillis(),
                     handlers,
                     longReads,
-                    blockedClients);
+                    blockedClients,
+                    budget);
             LeaderEndpoint leaderEndpoint = new LeaderEndpoint();
             // Before the replicas: one may become leader, and get requests, while others are still loading.
             storeParts.listen(
@@ -162,7 +158,7 @@ public final class Serving implements AutoCloseable {
                     List.of(
                             new MetadataService(config.control(), metadata, observability.audit()),
                             observability.doctor().service(),
-                            new FeedService(() -> Optional.ofNullable(feedSender.get()), handlers),
+                            new FeedService(() -> Optional.ofNullable(feedSender.get()), handlers, budget),
                             leaderEndpoint,
                             forwarded));
             replicas.follow(found.topology());
@@ -185,11 +181,16 @@ public final class Serving implements AutoCloseable {
             this.queue =
                     components.add("queue", new QueueParts(config, shared, metadata::topology, store, router, catalog));
             LeaderServices leaders = new LeaderServices(router, config.kafka().policies(), channels::to);
-            this.kafka = components.add(
-                    "Kafka parts",
-                    new KafkaParts(config, metadata::topology, store, router, leaders, shared.heapBytes()));
+            this.kafka =
+                    components.add("Kafka parts", new KafkaParts(config, metadata::topology, store, router, leaders));
             leaderEndpoint.serve(leaders);
             Components.every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
+            Components.every(
+                    timer,
+                    SAMPLE_MILLIS,
+                    "sizing the memory budget",
+                    () -> budget.stateBytes(
+                            store.memoryBytes() + store.walkMemory().keptBytes()));
             this.mover = components.add("mover", new Mover(store, router, metadata.moves()));
             Components.every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
             // A separate thread, because the disk may hang and the other timer has deadlines to keep.

@@ -12,6 +12,7 @@ import io.meridian.router.Router;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.stats.CommandStats;
 import io.meridian.router.stats.Counters;
+import io.meridian.server.metrics.BudgetMeters;
 import io.meridian.server.metrics.HistogramView;
 import io.meridian.server.metrics.KafkaPortMeters;
 import io.meridian.server.metrics.Meters;
@@ -75,6 +76,7 @@ final class ServingMeters {
         measureSleep(serving.store().sleep());
         measureColdValues(serving.store().sleep().cold());
         measureClients(serving);
+        BudgetMeters.register(serving.router().budget(), meters);
         new QueueMeters(meters, serving).register();
         new TopicMeters(serving.store(), serving.router()).register(meters);
         TopicMeters.registerCompaction(serving.kafka().compactor(), meters);

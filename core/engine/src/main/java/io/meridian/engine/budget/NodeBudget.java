@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The heap that all requests and clients of a node may hold together: half of what {@code limits.maxmemory} leaves.
+ * The heap that all requests and clients of a node may hold together.
  *
  * <p>Work that allocates as it goes takes a {@link Reservation}, and charges it before each allocation:
  *
@@ -16,8 +16,9 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>A component that counts for many databases takes a {@code SharedBudget}, which adds a limit of its own. A new
- * kind of memory gets a new {@link Use}.
+ * <p>A component that counts for many databases takes a {@code SharedBudget}, which adds a limit of its own. A queue
+ * that learns a size only after it has accepted the bytes takes a {@link Backlog}. A new kind of memory gets a new
+ * {@link Use}, and a line in {@code HeapLedgerTest}'s ledger.
  *
  * <p>Three rules decide who gets memory:
  *
@@ -41,8 +42,19 @@ public final class NodeBudget {
     /** The smallest supported heap of a node. */
     public static final long HEAP_BYTES_MIN = 512L << 20;
 
-    /** The budget is what the keys leave of the heap, divided by this. */
-    private static final int FREE_HEAP_DIVISOR = 2;
+    /**
+     * Limit (storage): Memory that all requests and clients of a node hold | 1/{FREE_HEAP_DIVISOR} of the heap that
+     * {@code limits.maxmemory} leaves, and on a small heap up to half of it; a database gets at most {HELD_PER_FREE}
+     * times what remains free. See [isolation](../concepts/isolation.md#the-memory-budget) | As beyond the limit of the
+     * use in question; otherwise {@code BUSY}
+     */
+    private static final int FREE_HEAP_DIVISOR = 3;
+
+    /** A small heap gets up to this, which lets one database run the largest query. */
+    private static final long SMALL_HEAP_BUDGET_BYTES = HEAP_BYTES_MIN / 5;
+
+    /** The budget shrinks if it would exceed this share of the heap together with the node's state. */
+    private static final int WITH_STATE_PERCENT_MAX = 80;
 
     /** A database may hold this many times the memory that remains free. */
     private static final int HELD_PER_FREE = 3;
@@ -50,11 +62,15 @@ public final class NodeBudget {
     /** One part in this many is kept for databases that hold little. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** A database holds little of a use up to one part in this many. */
-    private static final int LITTLE_DIVISOR = 256;
+    /** A database holds little of a use up to the heap divided by this. */
+    private static final int LITTLE_HEAP_DIVISOR = 1024;
+
+    /** A holding up to the budget divided by this is not refused for what its database holds of other uses. */
+    private static final int MODEST_DIVISOR = 32;
 
     private final long heapBytes;
     private final int nodes;
+    private final long littleBytesMax;
     private volatile long bytesMax;
 
     // All guarded by the monitor. The map has only databases that hold bytes.
@@ -62,8 +78,15 @@ public final class NodeBudget {
     private final Holdings all = new Holdings();
     private final long[] refusals = new long[Use.values().length];
     private long lastingBytes;
+    // The sums of the little holdings. They are separate, so that lasting ones cannot use up the reserve.
+    private long littleBriefBytes;
+    private long littleLastingBytes;
+    private long keyBytesMax;
+    private long stateBytes;
 
     private static final class Holdings {
+        static final Holdings NONE = new Holdings();
+
         final long[] byUse = new long[Use.values().length];
         long bytes;
 
@@ -83,6 +106,7 @@ public final class NodeBudget {
     public NodeBudget(long heapBytes, long keyBytesMax, int nodes) {
         this.heapBytes = heapBytes;
         this.nodes = nodes;
+        this.littleBytesMax = Math.max(heapBytes, HEAP_BYTES_MIN) / LITTLE_HEAP_DIVISOR;
         keyBytesMax(keyBytesMax);
     }
 
@@ -91,15 +115,24 @@ public final class NodeBudget {
         return new NodeBudget(heapBytes, heapBytes / 100 * 60, 1);
     }
 
-    /**
-     * Follows a change of {@code limits.maxmemory}. Memory that is held stays held.
-     *
-     * <p>Several nodes in one process, as in the demo, overcommit the heap: each gets up to the budget of the smallest
-     * supported heap, so that it serves the same requests as a node of its own.
-     */
-    public void keyBytesMax(long bytes) {
-        long own = Math.max(0, heapBytes - bytes) / FREE_HEAP_DIVISOR;
-        bytesMax = Math.max(own, Math.min(own * nodes, HEAP_BYTES_MIN / 5));
+    /** Follows a change of {@code limits.maxmemory}. Memory that is held stays held. */
+    public synchronized void keyBytesMax(long bytes) {
+        keyBytesMax = bytes;
+        resize();
+    }
+
+    /** Follows the size of the keys and of the old values that snapshots keep, which can exceed the memory limit. */
+    public synchronized void stateBytes(long bytes) {
+        stateBytes = bytes;
+        resize();
+    }
+
+    /** Several nodes in one process, as in the demo, overcommit it, so that each serves the same requests as one. */
+    private void resize() {
+        long free = Math.max(0, heapBytes - keyBytesMax);
+        long planned = Math.max(free / FREE_HEAP_DIVISOR, Math.min(free * nodes / 2, SMALL_HEAP_BUDGET_BYTES));
+        long besideState = (heapBytes / 100 * WITH_STATE_PERCENT_MAX - stateBytes) * nodes;
+        bytesMax = Math.clamp(besideState, planned / 3, planned);
     }
 
     /** The node's share of the heap. */
@@ -116,6 +149,11 @@ public final class NodeBudget {
         return sharedBytes() / (HELD_PER_FREE + 1) * HELD_PER_FREE;
     }
 
+    /** The most that the checked methods grant in all: {@link #admits} may take the reserve, which is then refilled. */
+    public long grantedBytesMax() {
+        return bytesMax + bytesMax / RESERVE_DIVISOR;
+    }
+
     public synchronized long used() {
         return all.bytes;
     }
@@ -124,7 +162,7 @@ public final class NodeBudget {
         return all.byUse[use.ordinal()];
     }
 
-    /** How often {@link #tryAcquire} has returned false. */
+    /** How often the budget had no room for a use. */
     public synchronized long refusals(Use use) {
         return refusals[use.ordinal()];
     }
@@ -137,7 +175,6 @@ public final class NodeBudget {
     /** Acquires the bytes if the rules allow it; otherwise acquires nothing and returns false. */
     public synchronized boolean tryAcquire(Use use, int database, long bytes) {
         if (bytes > 0 && !hasRoom(use, database, bytes)) {
-            refusals[use.ordinal()]++;
             return false;
         }
         acquire(use, database, bytes);
@@ -146,16 +183,50 @@ public final class NodeBudget {
 
     /** Whether {@link #tryAcquire} would succeed. */
     public synchronized boolean hasRoom(Use use, int database, long bytes) {
+        return counted(use, fits(use, holdingsOf(database), bytes));
+    }
+
+    /**
+     * Like {@link #hasRoom}, but a database that holds little of a brief use gets one item while anything is left. So
+     * a request that holds its input is not refused its reply, and no use starves another.
+     */
+    public synchronized boolean admits(Use use, int database, long bytes) {
+        Holdings held = holdingsOf(database);
+        boolean isFirst = !use.isLasting() && held.byUse[use.ordinal()] <= littleBytesMax;
+        return counted(use, fits(use, held, bytes) || (isFirst && bytes <= bytesMax - all.bytes));
+    }
+
+    /**
+     * Like {@link #admits}, for bytes that a client cannot ask for again, such as the reply to a write. The database
+     * may exceed its share.
+     */
+    public synchronized boolean keeps(Use use, int database, long bytes) {
+        return fits(use, Holdings.NONE, bytes) || admits(use, database, bytes);
+    }
+
+    private boolean counted(Use use, boolean isGranted) {
+        refusals[use.ordinal()] += isGranted ? 0 : 1;
+        return isGranted;
+    }
+
+    private Holdings holdingsOf(int database) {
+        return databases.getOrDefault(DatabaseIds.ownerOf(database), Holdings.NONE);
+    }
+
+    private boolean fits(Use use, Holdings held, long bytes) {
         long total = bytesMax;
-        if (bytes > total - all.bytes) {
+        if (bytes > total) {
             return false;
         }
-        Holdings held = databases.get(DatabaseIds.ownerOf(database));
-        if (bytes + (held == null ? 0 : held.byUse[use.ordinal()]) <= total / LITTLE_DIVISOR) {
-            return !use.isLasting() || lastingBytes + bytes <= total / 4 * 3;
+        long ofUse = held.byUse[use.ordinal()] + bytes;
+        long quarter = total / RESERVE_DIVISOR / 4;
+        long reserveFree = use.isLasting() ? quarter - littleLastingBytes : 3 * quarter - littleBriefBytes;
+        // As the reserve empties, less counts as little, so that it lasts for many databases.
+        if (ofUse <= Math.min(littleBytesMax, reserveFree / 4)) {
+            return true;
         }
-        long free = sharedBytes() - all.bytes - bytes;
-        return bytes + (held == null ? 0 : held.bytes) <= HELD_PER_FREE * free
+        long counted = ofUse <= total / MODEST_DIVISOR ? ofUse : held.bytes + bytes;
+        return counted <= HELD_PER_FREE * (sharedBytes() - all.bytes - bytes)
                 && (!use.isLasting() || lastingBytes + bytes <= total / 3 * 2);
     }
 
@@ -166,12 +237,23 @@ public final class NodeBudget {
     public synchronized void acquire(Use use, int database, long bytes) {
         int owner = DatabaseIds.ownerOf(database);
         Holdings held = databases.computeIfAbsent(owner, _ -> new Holdings());
+        long before = held.byUse[use.ordinal()];
         held.add(use, bytes);
         if (held.bytes == 0) {
             databases.remove(owner);
         }
         all.add(use, bytes);
-        lastingBytes += use.isLasting() ? bytes : 0;
+        long little = ifLittle(before + bytes) - ifLittle(before);
+        if (use.isLasting()) {
+            lastingBytes += bytes;
+            littleLastingBytes += little;
+        } else {
+            littleBriefBytes += little;
+        }
+    }
+
+    private long ifLittle(long bytes) {
+        return bytes <= littleBytesMax ? bytes : 0;
     }
 
     public void release(Use use, int database, long bytes) {

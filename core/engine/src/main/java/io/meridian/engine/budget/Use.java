@@ -7,6 +7,18 @@ import java.util.Locale;
 public enum Use {
     /** Requests that are being received, or are queued in a transaction. */
     REQUESTS(Holding.BRIEF),
+    /** Commands that wait for their group. */
+    COMMANDS(Holding.BRIEF),
+    /** Replies that clients or other nodes have yet to read, and the records from which they are being built. */
+    REPLIES(Holding.BRIEF),
+    /** Messages, invalidations and {@code MONITOR} lines on their way to clients. */
+    MESSAGES(Holding.BRIEF),
+    /** Kafka requests that are parsed, or wait for a group coordinator. */
+    KAFKA_REQUESTS(Holding.BRIEF),
+    /** The bodies of the queue's deliveries, and of their responses. */
+    DELIVERIES(Holding.BRIEF),
+    /** The key maps of log compaction. */
+    COMPACTION(Holding.BRIEF),
     /** What a query allocates while it runs: its parsed form, hits, rows and groups. */
     QUERIES(Holding.BRIEF),
     /** Values and buffers of backups, restores, imports, exports and moves. */
@@ -14,7 +26,15 @@ public enum Use {
     /** Documents that wait for an index, and the index's write buffer. */
     INDEXING(Holding.BRIEF),
     /** Rows of queries that clients have yet to fetch. */
-    CURSORS(Holding.LASTING);
+    CURSORS(Holding.LASTING),
+    /** Subscribed channels and patterns. */
+    SUBSCRIPTIONS(Holding.LASTING),
+    /** The keys and prefixes of {@code CLIENT TRACKING}. */
+    TRACKING(Holding.LASTING),
+    /** Blocked commands. */
+    BLOCKED(Holding.LASTING),
+    /** Kafka's group coordinators, and the consumer instances of its REST API. */
+    CONSUMERS(Holding.LASTING);
 
     /** For how long memory is held. */
     enum Holding {

@@ -4,6 +4,9 @@ package io.meridian.engine.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 final class NodeBudgetTest {
@@ -13,12 +16,66 @@ final class NodeBudgetTest {
 
     @Test
     void theTotalFollowsTheHeapAndTheMemoryLimit() {
-        NodeBudget large = new NodeBudget(8192 * MIB, 4096 * MIB, 1);
+        NodeBudget large = new NodeBudget(8192 * MIB, 2048 * MIB, 1);
         assertThat(large.bytesMax()).isEqualTo(2048 * MIB);
 
-        large.keyBytesMax(6144 * MIB);
+        large.keyBytesMax(5120 * MIB);
 
         assertThat(large.bytesMax()).isEqualTo(1024 * MIB);
+    }
+
+    @Test
+    void theTotalShrinksWhileTheStateExceedsTheMemoryLimit() {
+        long planned = budget.bytesMax();
+
+        budget.stateBytes(360 * MIB);
+        assertThat(budget.bytesMax()).isBetween(49 * MIB, 50 * MIB);
+
+        budget.stateBytes(300 * MIB);
+        assertThat(budget.bytesMax()).isEqualTo(planned);
+    }
+
+    @Test
+    void aDatabaseAtItsShareStillGetsItsFirstReplyAndModestAmountsOfOtherUses() {
+        fill(Use.QUERIES, 1);
+
+        assertThat(budget.hasRoom(Use.REPLIES, 1, 10 * MIB)).isFalse();
+        assertThat(budget.admits(Use.REPLIES, 1, 10 * MIB)).isTrue();
+        budget.acquire(Use.REPLIES, 1, 10 * MIB);
+        assertThat(budget.admits(Use.REPLIES, 1, 10 * MIB)).isFalse();
+        assertThat(budget.tryAcquire(Use.BLOCKED, 1, 2 * MIB)).isTrue();
+    }
+
+    @Test
+    void smallRequestsSucceedWhileTheBudgetIsOverdrawn() {
+        budget.acquire(Use.REQUESTS, 1, 2 * budget.bytesMax());
+
+        assertThat(budget.tryAcquire(Use.QUERIES, 2, 64 << 10)).isTrue();
+        assertThat(budget.admits(Use.REPLIES, 2, MIB)).isFalse();
+    }
+
+    @Test
+    void randomRequestsNeverExceedWhatMayBeGranted() {
+        long seed = Long.getLong("seed", new SplittableRandom().nextLong());
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Use> uses = List.of(Use.values());
+        List<Runnable> releases = new ArrayList<>();
+        for (int i = 0; i < 50_000; i++) {
+            Use use = uses.get(random.nextInt(uses.size()));
+            int database = random.nextInt(200);
+            long bytes = random.nextLong(1L << random.nextInt(10, 27));
+            if (random.nextBoolean() ? budget.admits(use, database, bytes) : budget.hasRoom(use, database, bytes)) {
+                budget.acquire(use, database, bytes);
+                releases.add(() -> budget.release(use, database, bytes));
+            } else if (!releases.isEmpty()) {
+                releases.remove(random.nextInt(releases.size())).run();
+            }
+            assertThat(budget.used()).as("seed %d", seed).isLessThanOrEqualTo(budget.grantedBytesMax());
+        }
+        releases.forEach(Runnable::run);
+
+        assertThat(budget.used()).isZero();
+        assertThat(budget.hasRoom(Use.CURSORS, 1, 64 * MIB)).isTrue();
     }
 
     @Test

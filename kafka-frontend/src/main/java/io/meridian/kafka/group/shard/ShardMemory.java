@@ -32,12 +32,13 @@ final class ShardMemory implements AutoCloseable {
             budget.release(database, -growth);
             return;
         }
+        boolean isAdmitted = budget.nodeAdmits(database, growth);
         var _ = budget.acquire(database, growth);
         long share = budget.bytesMax() / SHARES;
         // A database above its share must leave room for the new members of others.
         long limit =
                 DatabaseIds.isCreated(database) && bytes > share ? budget.bytesMax() - share : 2 * budget.bytesMax();
-        if (budget.used() > limit) {
+        if (budget.used() > limit || (!isAdmitted && bytes > share)) {
             throw exhausted();
         }
     }

@@ -2,6 +2,8 @@
 package io.meridian.kafka.group.shard;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.kafka.leader.LeaderService;
 import io.meridian.kafka.leader.Leadership;
 import io.meridian.router.budget.SharedBudget;
@@ -37,10 +39,10 @@ public final class Shards implements LeaderService, AutoCloseable {
 
     private boolean isClosed;
 
-    public Shards() {
-        long budgetBytes = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
-        this.shardMemory = new SharedBudget(budgetBytes);
-        this.inboxMemory = new SharedBudget(budgetBytes / 2);
+    public Shards(NodeBudget node) {
+        long budgetBytes = node.heapBytes() / HEAP_DIVISOR;
+        this.shardMemory = new SharedBudget(node, Use.CONSUMERS, budgetBytes);
+        this.inboxMemory = new SharedBudget(node, Use.KAFKA_REQUESTS, budgetBytes / 2);
     }
 
     /** Loads the classes that shards need. Blocks. */

@@ -17,7 +17,7 @@ class ShardMemoryTest {
             .findFirst()
             .orElseThrow();
 
-    private final SharedBudget budget = new SharedBudget(8_000);
+    private final SharedBudget budget = SharedBudget.standalone(8_000);
     private final ShardMemory large = new ShardMemory(budget, CREATED);
     private final ShardMemory small = new ShardMemory(budget, CREATED + 1);
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.cache;
 
+import io.meridian.edge.common.ByteBudget;
 import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.origin.LinkDialer;
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.FailureKind;
 import java.util.function.LongSupplier;
 

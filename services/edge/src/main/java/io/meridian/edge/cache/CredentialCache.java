@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.cache;
 
+import io.meridian.edge.common.ByteBudget;
 import io.meridian.edge.common.EdgeEvent;
 import io.meridian.edge.link.Credential;
 import io.meridian.edge.link.Link;
 import io.meridian.edge.link.LinkProgress;
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.cache;
 
+import io.meridian.edge.common.ByteBudget;
 import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeGauge;
 import io.meridian.edge.common.EdgeSettings;
@@ -8,7 +9,6 @@ import io.meridian.edge.link.Credential;
 import io.meridian.edge.origin.LinkDialer;
 import io.meridian.edge.origin.Origins;
 import io.meridian.engine.Args;
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.time.NodeClock;

@@ -2,11 +2,12 @@
 package io.meridian.edge.resp;
 
 import io.meridian.edge.cache.EdgeCache;
+import io.meridian.edge.common.ByteBudget;
 import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.common.Frontend;
 import io.meridian.edge.origin.Origins;
-import io.meridian.engine.ByteBudget;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.resp.InputBudget;
 import io.meridian.resp.RespLoop;
@@ -69,7 +70,7 @@ public final class EdgeRespFrontend implements Frontend {
         this.services = new RespContext(settings, commands, origins, cache, counters);
         long heapBytes = Runtime.getRuntime().maxMemory();
         this.inputBudget = new InputBudget(WAITING_INPUT_BYTES_MAX, heapBytes / WAITING_INPUT_SHARE);
-        this.requestBudget = new RequestBudget(heapBytes / LARGE_REQUEST_SHARE);
+        this.requestBudget = new RequestBudget(new NodeBudget(heapBytes, 0, 1), heapBytes / LARGE_REQUEST_SHARE);
     }
 
     @Override

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.resp;
 
-import io.meridian.engine.ByteBudget;
+import io.meridian.edge.common.ByteBudget;
 
 /**
  * Bounds the memory that one client's replies from the cache take. A small amount is free, and the rest is charged to

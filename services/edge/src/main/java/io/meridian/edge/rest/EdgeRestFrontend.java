@@ -2,12 +2,13 @@
 package io.meridian.edge.rest;
 
 import io.meridian.edge.cache.EdgeCache;
+import io.meridian.edge.common.ByteBudget;
 import io.meridian.edge.common.EdgeCounters;
 import io.meridian.edge.common.EdgeHealth;
 import io.meridian.edge.common.EdgeSettings;
 import io.meridian.edge.common.Frontend;
 import io.meridian.edge.origin.Origins;
-import io.meridian.engine.ByteBudget;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.parse.RequestParser;
@@ -19,6 +20,7 @@ import io.meridian.rest.transport.ResponseWire;
 import io.meridian.rest.transport.StrictRequestDecoder;
 import io.meridian.rest.transport.Timeouts;
 import io.meridian.rest.transport.UnsentResponseBudget;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.Proxies;
@@ -61,9 +63,9 @@ public final class EdgeRestFrontend implements Frontend {
     private final HeadBudget heads;
     private final Dispatcher dispatcher;
     private final ByteBudget bodies = new ByteBudget(BUFFERED_BODY_BYTES_MAX);
-    private final UnsentResponseBudget unsent = new UnsentResponseBudget(UNSENT_BYTES_MAX);
+    private final UnsentResponseBudget unsent = new UnsentResponseBudget(SharedBudget.standalone(UNSENT_BYTES_MAX));
     // A node's connections wait for this budget. The edge's never ask for it, and stream their bodies instead.
-    private final RequestBudget noBudget = new RequestBudget(0);
+    private final RequestBudget noBudget = new RequestBudget(NodeBudget.ofHeap(0));
 
     public EdgeRestFrontend(
             EdgeSettings settings,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.edge.rest;
 
-import io.meridian.engine.ByteBudget;
+import io.meridian.edge.common.ByteBudget;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.Map;
 import java.util.concurrent.Semaphore;

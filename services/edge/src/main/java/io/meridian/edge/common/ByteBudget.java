@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine;
+package io.meridian.edge.common;
 
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine;
+package io.meridian.edge.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
