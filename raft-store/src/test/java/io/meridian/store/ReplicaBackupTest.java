@@ -13,6 +13,7 @@ import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.GroupBackups;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.ProgressListener;
+import io.meridian.store.backup.RecoveredSegments;
 import io.meridian.store.backup.RecoveredSleepers.Scratch;
 import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.RestorePoint;
@@ -76,8 +77,9 @@ final class ReplicaBackupTest {
                 ProgressListener.NONE,
                 _ -> false,
                 Scratch.in(directory))) {
-            recovered.checkFiles(ProgressListener.NONE);
-            recovered.segments().writeTo(restored, recovered.state(), ProgressListener.NONE);
+            recovered
+                    .segments()
+                    .writeTo(restored, RecoveredSegments.neededBy(recovered.state()), ProgressListener.NONE);
         }
         expected.forEach((name, content) -> assertThat(restored.resolve(name)).hasBinaryContent(content));
     }

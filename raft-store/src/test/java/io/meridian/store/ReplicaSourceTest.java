@@ -169,7 +169,7 @@ final class ReplicaSourceTest {
                         AllCommands.TABLE,
                         ProgressListener.NONE,
                         _ -> false,
-                        RecoveredSleepers.Scratch.temporary())
+                        RecoveredSleepers.Scratch.in(Path.of(System.getProperty("java.io.tmpdir"))))
                 .state()
                 .digest()
                 .toString();

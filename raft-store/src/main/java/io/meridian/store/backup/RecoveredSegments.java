@@ -15,6 +15,7 @@ import io.meridian.store.segment.OfflineFolder;
 import io.meridian.store.segment.SegmentName;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +42,10 @@ public final class RecoveredSegments implements Closeable {
     private final Set<SegmentName> leftOut;
     private final ReplayedBatches replayed;
     private final Set<Integer> moved;
+    private final boolean keepsRecords;
     // This recovery, and then those that were added.
     private final List<RecoveredSegments> sources = new ArrayList<>();
+    private int owners = 1;
     private long prunedVersion = -1;
     private @Nullable Piece lastPiece;
     private Bytes lastContent = Bytes.EMPTY;
@@ -57,6 +60,7 @@ public final class RecoveredSegments implements Closeable {
                 .map(LostSegments.Lost::name)
                 .collect(Collectors.toSet());
         this.moved = moved;
+        this.keepsRecords = scratch.keepsRecords();
         sources.add(this);
         if (backup.segmentBytes() > 0) {
             shared.readList(backup.names().segments()).forEach(segment -> stored.put(segment.name(), segment));
@@ -113,10 +117,20 @@ public final class RecoveredSegments implements Closeable {
         sources.add(other);
     }
 
-    /** The ranges of a state's segments that a backup has left out. A restore writes the rest of their files. */
-    public LostSegments lost(GroupState state) {
+    /** Lets this outlive its recovered state: it must be closed once more. It does not refer to that state. */
+    public RecoveredSegments retain() {
+        owners++;
+        return this;
+    }
+
+    /**
+     * The ranges of segments that a backup has left out. A restore writes the rest of their files.
+     *
+     * @param byDatabase see {@link #neededBy}
+     */
+    public LostSegments lost(Map<Integer, List<Segment>> byDatabase) {
         List<LostSegments.Lost> lost = new ArrayList<>();
-        byName(neededBy(state)).forEach((name, segment) -> {
+        byName(byDatabase).forEach((name, segment) -> {
             if (isLeftOut(name)) {
                 gapsOf(name, segment).forEach(gap -> lost.add(LostSegments.Lost.of(name.database(), segment, gap)));
             }
@@ -130,8 +144,8 @@ public final class RecoveredSegments implements Closeable {
     }
 
     /** The databases of which some records are not available, although they are not {@linkplain #lost lost}. */
-    public Set<Integer> incomplete(GroupState state) {
-        return byName(neededBy(state)).entrySet().stream()
+    public Set<Integer> incomplete(Map<Integer, List<Segment>> byDatabase) {
+        return byName(byDatabase).entrySet().stream()
                 .filter(needed -> !isLeftOut(needed.getKey())
                         && !gapsOf(needed.getKey(), needed.getValue()).isEmpty())
                 .map(needed -> needed.getKey().database())
@@ -159,51 +173,38 @@ public final class RecoveredSegments implements Closeable {
         return replayed.rangesOf(name).plus(start == null ? Extents.NONE : start.ranges());
     }
 
-    /** Reads all pieces that a state needs; throws {@link UnusableException} if any bytes are damaged or missing. */
-    public void checkAll(GroupState state, ProgressListener progressListener) throws IOException {
-        forEachNeeded(state, "checking segments", progressListener, (name, _) -> {
-            for (RecoveredSegments source : sources) {
-                StoredSegment start = source.stored.get(name);
-                if (start != null) {
-                    start.read(source.shared, _ -> {}, (_, _) -> {});
-                }
-            }
-        });
-    }
-
-    /** Writes the files that a state needs into a new folder, and verifies and syncs them. Runs once. */
-    public void writeTo(Path folder, GroupState state, ProgressListener progressListener) throws IOException {
-        try (OfflineFolder files = new OfflineFolder(folder)) {
-            forEachNeeded(state, "writing segments", progressListener, (name, segment) -> {
-                files.add(
-                        name.database(),
-                        segment,
-                        gapsOf(name, segment),
-                        (position, bytesMax) -> sourceOf(name, position).read(name, position, bytesMax));
-                replayed.remove(name);
-            });
-            files.finish();
-        }
-    }
-
-    private interface Step {
-        void run(SegmentName name, Segment segment) throws IOException;
-    }
-
-    private void forEachNeeded(GroupState state, String text, ProgressListener progressListener, Step step)
+    /**
+     * Writes the segments' files into a new folder, and verifies and syncs them. Runs once. Throws
+     * {@link UnusableException} if any bytes are damaged or missing.
+     */
+    public void writeTo(Path folder, Map<Integer, List<Segment>> byDatabase, ProgressListener progressListener)
             throws IOException {
-        Optional<Integer> lacking = incomplete(state).stream().min(Integer::compare);
+        Optional<Integer> lacking = incomplete(byDatabase).stream().min(Integer::compare);
         if (lacking.isPresent()) {
             throw new UnusableException("backup " + backup.id() + " and its archive lack records of database "
                     + lacking.get() + ". If it has moved since that backup, restore a --time before the move");
         }
-        Map<SegmentName, Segment> needed = byName(neededBy(state));
+        Map<SegmentName, Segment> needed = byName(byDatabase);
         long total = needed.values().stream().mapToLong(Segment::length).sum();
         long done = 0;
-        for (Map.Entry<SegmentName, Segment> next : needed.entrySet()) {
-            progressListener.report(text, done, total);
-            step.run(next.getKey(), next.getValue());
-            done += next.getValue().length();
+        try (OfflineFolder files = new OfflineFolder(folder)) {
+            for (Map.Entry<SegmentName, Segment> next : needed.entrySet()) {
+                SegmentName name = next.getKey();
+                progressListener.report("writing segments", done, total);
+                files.add(
+                        name.database(),
+                        next.getValue(),
+                        gapsOf(name, next.getValue()),
+                        (position, bytesMax) -> sourceOf(name, position).read(name, position, bytesMax));
+                replayed.remove(name);
+                if (!keepsRecords) {
+                    Files.deleteIfExists(folder.resolve(name.fileName()));
+                }
+                done += next.getValue().length();
+            }
+            if (keepsRecords) {
+                files.finish();
+            }
         }
     }
 
@@ -226,8 +227,10 @@ public final class RecoveredSegments implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (RecoveredSegments source : sources) {
-            source.replayed.close();
+        if (--owners == 0) {
+            for (RecoveredSegments source : sources) {
+                source.replayed.close();
+            }
         }
     }
 }

@@ -38,18 +38,21 @@ import org.jspecify.annotations.Nullable;
  * <p>A database stays in the target until an entry touches it. When the resident databases outgrow the memory limit,
  * the least recently used ones go to sleep in a scratch folder, which {@link #close} deletes.
  *
- * <p>Limit (backups): Resident databases during a recovery | Half the heap | The least recently used ones go to a
- * scratch folder
+ * <p>Limit (backups): Resident databases during a recovery | Half the heap; for large ones, the node's memory limit |
+ * The least recently used ones go to a scratch folder
  */
 public final class RecoveredSleepers implements SleepFile.Source, Closeable {
     /** However much memory the other databases take, those that may sleep get 1/N of the limit. */
     private static final int SLEEPABLE_SHARE_MIN = 8;
 
-    /** A database is large if it takes more than 1/N of the limit. It sleeps only if it was asleep in the backup. */
+    /** A database is large if it takes more than 1/N of the limit. See {@link #sleepBytesMax}. */
     private static final int LARGE_SHARE = 4;
 
     /** A large database sleeps only after this many entries without it, or it might be written out after each. */
     private static final int LARGE_IDLE_ENTRIES = 1_000;
+
+    /** A node may exceed its limit by 1/N before it puts a database to sleep. */
+    private static final int OVERDRAFT_SHARE = 8;
 
     private final GroupFiles files;
     private final Backup backup;
@@ -61,26 +64,32 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
     private final Set<Integer> asleep = new TreeSet<>();
     private @Nullable Path folder;
     private int featureLevel;
+    private boolean mayAnySleep;
 
     /**
      * The resources of a recovery.
      *
      * @param parent where it may create a folder
      * @param residentBytesMax how much heap its keys should take
-     * @param keepsRecords whether the batches of replayed entries are stored, which only a real restore needs
+     * @param keepsRecords false to delete each segment file once it is verified, so that a check needs space for one
+     * @param nodeBytesMax the memory limit of the node that applied the entries. Large databases stay in memory up to
+     *     it, because entries may use them in turn
      */
-    public record Scratch(Path parent, long residentBytesMax, boolean keepsRecords) {
-        /** For a restore: half the heap, and a folder in this one. */
-        public static Scratch in(Path parent) {
-            return new Scratch(parent, Runtime.getRuntime().maxMemory() / 2, true);
+    public record Scratch(Path parent, long residentBytesMax, boolean keepsRecords, long nodeBytesMax) {
+        /** With one limit for databases of all sizes. */
+        public Scratch(Path parent, long residentBytesMax, boolean keepsRecords) {
+            this(parent, residentBytesMax, keepsRecords, residentBytesMax);
         }
 
-        /** For a check: half the heap, and the system's temporary folder. */
-        public static Scratch temporary() {
-            return new Scratch(
-                    Path.of(System.getProperty("java.io.tmpdir")),
-                    Runtime.getRuntime().maxMemory() / 2,
-                    false);
+        /** For a restore: half the heap, and a folder in this one. */
+        public static Scratch in(Path parent) {
+            return in(parent, true, 0);
+        }
+
+        /** The same, for the entries of a node with this memory limit. */
+        public static Scratch in(Path parent, boolean keepsRecords, long nodeBytesMax) {
+            long half = Runtime.getRuntime().maxMemory() / 2;
+            return new Scratch(parent, half, keepsRecords, Math.max(half, nodeBytesMax));
         }
 
         /** Storage for the values that exceed the limit. */
@@ -88,7 +97,8 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
             return new ScratchStorage(parent, types, bytes -> bytes <= residentBytesMax);
         }
 
-        Path newFolder() throws IOException {
+        /** Creates an empty folder, which the caller must delete. */
+        public Path newFolder() throws IOException {
             return Files.createTempDirectory(Files.createDirectories(parent), "meridian-recovery-");
         }
     }
@@ -141,21 +151,6 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
                 .map(SleepingKeys::database)
                 .toList();
         return lost.isEmpty() ? Optional.empty() : Optional.of(Backup.describeLost(lost));
-    }
-
-    /** Reads the files of all of a state's sleeping databases; throws {@link UnusableException} if one is damaged. */
-    public void checkAll(GroupState state, ProgressListener progressListener) throws IOException {
-        List<SleepingKeys> stubs = state.residency().sleepers().stream()
-                .filter(stub -> !isLost(stub))
-                .toList();
-        for (int i = 0; i < stubs.size(); i++) {
-            progressListener.report("checking sleeping databases", i, stubs.size());
-            try (InputStream in = open(stubs.get(i))) {
-                SleepFile.check(in, stubs.get(i));
-            } catch (CorruptBytesException corrupt) {
-                throw damaged(stubs.get(i), corrupt);
-            }
-        }
     }
 
     private UnusableException damaged(SleepingKeys stub, CorruptBytesException corrupt) {
@@ -224,8 +219,12 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
         });
     }
 
+    /** The values of a large database go cold instead, unless it was asleep in the backup. */
     private long sleepBytesMax(int database) {
-        return asleep.contains(database) ? Long.MAX_VALUE : scratch.residentBytesMax() / LARGE_SHARE;
+        if (asleep.contains(database)) {
+            return Long.MAX_VALUE;
+        }
+        return mayAnySleep ? scratch.nodeBytesMax() : scratch.residentBytesMax() / LARGE_SHARE;
     }
 
     /** Call after each entry. */
@@ -235,12 +234,47 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
             host(state);
         }
         makeRoom(state, 0);
-        cold.makeRoom();
         // Only the order of use matters, so the index serves as the clock.
         state.useClock().millis(state.appliedIndex());
     }
 
     private void makeRoom(GroupState state, long neededBytes) {
+        spillIdle(state, neededBytes);
+        cold.makeRoom(neededBytes);
+        long limit = scratch.nodeBytesMax();
+        if (state.residentBytes() + neededBytes > limit + limit / OVERDRAFT_SHARE) {
+            spillAnyDownTo(state, limit - neededBytes, neededBytes == 0);
+        }
+    }
+
+    /**
+     * Puts databases of any size to sleep, as the node must have done to apply these entries.
+     *
+     * @param keepsLast whether the one that was used last stays
+     */
+    private void spillAnyDownTo(GroupState state, long bytes, boolean keepsLast) {
+        List<Residency.Candidate> candidates = new ArrayList<>();
+        allowAnyToSleep(state, true);
+        state.residency().forEachCandidate(candidates::add);
+        allowAnyToSleep(state, false);
+        candidates.sort(Comparator.comparingLong(Residency.Candidate::usedMillis));
+        for (Residency.Candidate candidate : candidates) {
+            boolean stays =
+                    keepsLast && candidate.usedMillis() >= state.useClock().millis();
+            if (!stays && state.residentBytes() > bytes) {
+                spill(state, candidate.database());
+            }
+        }
+    }
+
+    private void allowAnyToSleep(GroupState state, boolean isAllowed) {
+        mayAnySleep = isAllowed;
+        state.databases().forEach(database -> {
+            var _ = state.residency().review(database);
+        });
+    }
+
+    private void spillIdle(GroupState state, long neededBytes) {
         Residency residency = state.residency();
         long limit = scratch.residentBytesMax();
         long room = Math.max(limit - (state.residentBytes() - residency.sleepableBytes()), limit / SLEEPABLE_SHARE_MIN);

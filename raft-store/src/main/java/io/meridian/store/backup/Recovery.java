@@ -114,12 +114,6 @@ public final class Recovery {
             return paused;
         }
 
-        /** Reads all files that the state names; throws {@link UnusableException} if one is damaged or missing. */
-        public void checkFiles(ProgressListener progressListener) throws IOException {
-            sleepers.checkAll(state, progressListener);
-            segments.checkAll(state, progressListener);
-        }
-
         @Override
         public void close() throws IOException {
             try (segments) {

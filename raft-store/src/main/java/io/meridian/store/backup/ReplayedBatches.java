@@ -19,8 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches that a recovery's entries have appended, each at its position in a scratch file. Without
- * {@link RecoveredSleepers.Scratch#keepsRecords}, only their positions are kept. Not thread-safe.
+ * The batches that a recovery's entries have appended, each at its position in a scratch file. Not thread-safe.
  */
 final class ReplayedBatches implements Closeable {
     private final RecoveredSleepers.Scratch scratch;
@@ -35,12 +34,10 @@ final class ReplayedBatches implements Closeable {
     void add(SegmentAppend append) throws IOException {
         SegmentName name = new SegmentName(append.database(), append.before().id());
         long position = append.before().length();
-        if (scratch.keepsRecords()) {
-            try (RandomAccessFile file = new RandomAccessFile(pathOf(name).toFile(), "rw")) {
-                file.seek(position);
-                for (Bytes part : List.of(append.header().bytes(), append.records())) {
-                    file.write(part.array(), part.offset(), part.length());
-                }
+        try (RandomAccessFile file = new RandomAccessFile(pathOf(name).toFile(), "rw")) {
+            file.seek(position);
+            for (Bytes part : List.of(append.header().bytes(), append.records())) {
+                file.write(part.array(), part.offset(), part.length());
             }
         }
         ranges.put(
@@ -67,7 +64,7 @@ final class ReplayedBatches implements Closeable {
     }
 
     void remove(SegmentName name) throws IOException {
-        if (ranges.remove(name) != null && scratch.keepsRecords()) {
+        if (ranges.remove(name) != null) {
             Files.delete(pathOf(name));
         }
     }

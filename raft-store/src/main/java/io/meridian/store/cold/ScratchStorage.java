@@ -27,6 +27,12 @@ public final class ScratchStorage implements ColdStorage, Closeable {
     /** The least growth of the files between two compactions. */
     private static final long COMPACTION_BYTES_MIN = 256L << 20;
 
+    /**
+     * A loading state keeps eligible values only within 1/N of its room. They cannot go cold until their table is
+     * complete, and the keys that follow may need all of the room.
+     */
+    private static final int LOADING_SHARE = 8;
+
     private final Path parent;
     private final ValueTypes types;
     private final LongPredicate hasRoom;
@@ -68,9 +74,14 @@ public final class ScratchStorage implements ColdStorage, Closeable {
 
     /** Makes values cold until the state has room; call it after each entry. Throws UncheckedIOException. */
     public void makeRoom() {
+        makeRoom(0);
+    }
+
+    /** The same, but leaves room for this many more bytes. */
+    public void makeRoom(long neededBytes) {
         GroupState applied = Objects.requireNonNull(state);
         try {
-            while (applied.coldValues().spillableBytes() > 0 && !hasRoom.test(applied.residentBytes())) {
+            while (applied.coldValues().spillableBytes() > 0 && !hasRoom.test(applied.residentBytes() + neededBytes)) {
                 Spiller spiller = new Spiller(new LockedState.Private(applied), folder());
                 if (!spiller.spill(Spill.BYTES_MAX)) {
                     return;
@@ -120,7 +131,7 @@ public final class ScratchStorage implements ColdStorage, Closeable {
 
     @Override
     public boolean makeRoomFor(long loadingBytes) {
-        return hasRoom.test(loadingBytes);
+        return hasRoom.test(LOADING_SHARE * loadingBytes);
     }
 
     @Override

@@ -64,8 +64,9 @@ final class SegmentBackupsTest extends BackupFixture {
     private Map<String, Bytes> restoredFiles(RestorePoint goal) throws IOException {
         Path restored = Files.createTempDirectory(folder, "restored");
         try (Recovery.Recovered recovered = recover(goal)) {
-            recovered.checkFiles(ProgressListener.NONE);
-            recovered.segments().writeTo(restored, recovered.state(), ProgressListener.NONE);
+            recovered
+                    .segments()
+                    .writeTo(restored, RecoveredSegments.neededBy(recovered.state()), ProgressListener.NONE);
         }
         Map<String, Bytes> contents = new HashMap<>();
         try (Stream<Path> all = Files.list(restored)) {
@@ -208,7 +209,10 @@ final class SegmentBackupsTest extends BackupFixture {
         others.put(file, Bytes.of(withHole));
         assertRestores(latest, others);
         try (Recovery.Recovered recovered = recover(latest)) {
-            assertThat(recovered.segments().lost(recovered.state()).describe())
+            assertThat(recovered
+                            .segments()
+                            .lost(RecoveredSegments.neededBy(recovered.state()))
+                            .describe())
                     .endsWith(": offsets 0 to 0 of database 0 (" + file + ")");
         }
 

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.apply.SleepFile;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +52,7 @@ final class SleeperBackupsTest extends BackupFixture {
 
     private void requireIntact(Backup backup) throws IOException {
         try (Recovery.Recovered recovered = recover(RestorePoint.ofBackup(backup.id()))) {
-            recovered.sleepers().checkAll(recovered.state(), ProgressListener.NONE);
+            readSleepers(recovered);
             assertThat(recovered.state().residency().sleepingCount()).isEqualTo(backup.sleepers());
         }
     }
@@ -110,6 +113,33 @@ final class SleeperBackupsTest extends BackupFixture {
         requireIntact(overlapping);
     }
 
+    private static void readSleepers(Recovery.Recovered recovered) throws IOException {
+        for (SleepingKeys stub : recovered.state().residency().sleepers()) {
+            if (!recovered.sleepers().isLost(stub)) {
+                try (InputStream in = recovered.sleepers().open(stub)) {
+                    SleepFile.check(in, stub);
+                }
+            }
+        }
+    }
+
+    @Test
+    void largeDatabasesThatTheArchiveFillsInTurnSleepAsTheyDidOnTheNode() throws Exception {
+        Leader leader = new Leader(history);
+        for (int database = 101; database <= 106; database++) {
+            history.runIn(database, "SETRANGE k 400000 x");
+        }
+        history.runIn(101, "APPEND k y");
+        leader.work();
+        residentBytesMax = 1_000_000;
+
+        try (Recovery.Recovered recovered = recover(RestorePoint.NEWEST)) {
+            assertThat(recovered.digest()).isEqualTo(history.digestAt(history.appliedIndex()));
+            assertThat(recovered.state().residentBytes()).isLessThanOrEqualTo(residentBytesMax * 9 / 8);
+            assertThat(recovered.state().residency().stubOf(101)).isNull();
+        }
+    }
+
     private void pruneEarly(History source) {
         BackupPolicy brief = new BackupPolicy(Duration.ofDays(1), Duration.ofSeconds(10), Duration.ofMinutes(1));
         try {
@@ -138,7 +168,7 @@ final class SleeperBackupsTest extends BackupFixture {
 
             assertThat(recovered.state().residency().sleepingCount()).isEqualTo(DATABASES);
             assertThat(recovered.state().digest().toString()).isEqualTo(recovered.digest());
-            recovered.sleepers().checkAll(recovered.state(), ProgressListener.NONE);
+            readSleepers(recovered);
         }
         assertThat(folder.resolve("scratch")).isEmptyDirectory();
     }

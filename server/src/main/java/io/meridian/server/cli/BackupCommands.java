@@ -5,11 +5,14 @@ import io.meridian.control.backup.BackupReader;
 import io.meridian.control.operation.Outcome;
 import io.meridian.server.cli.AdminClient.Parameter;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.server.config.schema.MemoryLimit;
+import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.NodeDirectory;
 import io.meridian.server.node.StartException;
 import io.meridian.store.backup.RestorePoint;
 import io.meridian.time.NodeClock;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -173,6 +176,30 @@ final class BackupCommands {
                         + "the cluster or of one group, as listed by 'admin backups'. May be repeated.")
         private List<Long> incarnations = new ArrayList<>();
 
+        @Option(
+                names = "--scratch",
+                paramLabel = "FOLDER",
+                description = "Where a check or a dry run writes its temporary files, which take up to twice the size "
+                        + "of the largest group's keys and values. Default: the system's temporary folder.")
+        private @Nullable Path scratch;
+
+        BackupReader.Resources resources(NodeConfig config) {
+            long heapBytes = Runtime.getRuntime().maxMemory();
+            long limit = config.limits().maxMemory().bytesOf(heapBytes);
+            long limitMax = heapBytes / 100 * MemoryLimit.PERCENT_MAX;
+            if (limit > limitMax) {
+                spec.commandLine()
+                        .getErr()
+                        .println("warning: the heap of " + heapBytes + " bytes is too small for limits.maxmemory: "
+                                + "give this command the node's -Xmx in MERIDIAN_JAVA_OPTS");
+            }
+            return new BackupReader.Resources(
+                    Math.min(limit, limitMax),
+                    scratch != null
+                            ? scratch
+                            : BackupReader.Resources.byDefault().scratch());
+        }
+
         BackupReader.Selection selection(Optional<String> region) {
             if (time != null && index != null) {
                 throw new ParameterException(spec.commandLine(), "give --time or --index, not both");
@@ -195,18 +222,36 @@ final class BackupCommands {
     /** {@code meridian admin check-backup}. */
     @Command(
             name = "check-backup",
-            description = "Loads backups and their archive as a restore would, and keeps nothing.",
+            description = "Restores every group into a temporary folder, and keeps nothing.",
             mixinStandardHelpOptions = true,
             footer = {
                 "",
-                "Needs memory for the largest group's resident databases. Exits with 65 if something is corrupt or "
+                "Give it the heap of a node, as for a restore. Exits with 65 if something is corrupt or "
                         + "missing, and with 69 if it could not be read."
             })
     static final class Check extends RecoveryCommand {
+        @Option(names = "--supervised", hidden = true, description = "Exits when standard input is closed")
+        private boolean isSupervised;
+
+        /** Keeps a restore drill from outliving a node that is killed. */
+        private static void exitWithInput() {
+            try {
+                var _ = System.in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException _) {
+                // A broken pipe means the same as its end.
+            }
+            Runtime.getRuntime().halt(ExitCode.UNAVAILABLE);
+        }
+
         @Override
         public Integer call() throws StartException {
+            if (isSupervised) {
+                Thread.ofPlatform().daemon().name("supervisor").start(Check::exitWithInput);
+            }
             BackupReader.Selection selection = selection(Optional.empty());
-            return execute(config(), reader -> reader.check(selection));
+            NodeConfig config = config();
+            BackupReader.Resources resources = resources(config);
+            return execute(config, reader -> reader.check(selection, resources));
         }
     }
 
@@ -240,11 +285,12 @@ final class BackupCommands {
                 return print(name);
             }
             Path store = config.data().resolve("store");
+            BackupReader.Resources resources = resources(config);
             if (isDryRun) {
-                return execute(config, reader -> reader.restore(selection, store, true));
+                return execute(config, reader -> reader.restore(selection, store, true, resources));
             }
             try (NodeDirectory _ = NodeDirectory.open(config)) {
-                return execute(config, reader -> reader.restore(selection, store, false));
+                return execute(config, reader -> reader.restore(selection, store, false, resources));
             }
         }
     }

@@ -45,6 +45,19 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
+    /**
+     * What a restore, a dry run or a check may use.
+     *
+     * @param nodeBytesMax the node's {@code limits.maxmemory}
+     * @param scratch the folder in which a dry run or a check writes its files, and deletes them again
+     */
+    public record Resources(long nodeBytesMax, Path scratch) {
+        /** Half the heap, and the system's temporary folder. */
+        public static Resources byDefault() {
+            return new Resources(0, Path.of(System.getProperty("java.io.tmpdir")));
+        }
+    }
+
     private BackupReader(
             ControlConfig config, Target target, String cluster, ProgressListener progress, NodeClock clock) {
         this.clock = clock;
@@ -83,22 +96,31 @@ public final class BackupReader implements AutoCloseable {
         return new BackupListing(target, cluster, clock).read();
     }
 
-    /** Recovers each group as a restore would, and discards the result. */
-    public Outcome check(Selection selection) {
+    /**
+     * Restores each group of every region into a scratch folder, and discards the result. Unlike a dry run, it does not
+     * require the configuration to suit a new cluster.
+     */
+    public Outcome check(Selection selection, Resources resources) {
         CheckedRecovery recovery;
         try {
-            recovery = new CheckedRecovery(
-                    config, target, cluster, selection, progress, RecoveredSleepers.Scratch.temporary());
+            RecoveredSleepers.Scratch scratch =
+                    RecoveredSleepers.Scratch.in(resources.scratch(), false, resources.nodeBytesMax());
+            recovery = new CheckedRecovery(config, target, cluster, selection, progress, scratch, false);
             requireIncarnations(selection.goal(), recovery.allGroups());
         } catch (IOException failed) {
             return Outcome.refused(FileErrors.text(failed));
         }
-        Collection<String> groups =
-                selection.group().isPresent() ? List.of(selection.group().get()) : recovery.allGroups();
+        // A restore omits the groups that were added after its time. If that is all of them, each says so.
+        List<String> existing =
+                recovery.allGroups().stream().filter(recovery::existed).toList();
+        Collection<String> groups = selection.group().isPresent()
+                ? List.of(selection.group().get())
+                : existing.isEmpty() ? recovery.allGroups() : existing;
         if (groups.isEmpty()) {
             return new Outcome(Outcome.State.FAILED, target + " has no backup of cluster " + cluster);
         }
-        return GroupRows.forEach(groups, selection, "everything needed for a restore is intact", recovery::check);
+        RegionRestore restore = new RegionRestore(config, recovery, selection, resources.scratch(), true);
+        return GroupRows.forEach(groups, selection, "everything needed for a restore is intact", restore::check);
     }
 
     /** Rejects an unknown incarnation id, so that a typo is not silently ignored. */
@@ -155,29 +177,28 @@ public final class BackupReader implements AutoCloseable {
      * @param store the directory of the node's store
      */
     public Outcome restore(Selection selection, Path store, boolean isDryRun) {
+        return restore(selection, store, isDryRun, Resources.byDefault());
+    }
+
+    /** The same, with given resources. */
+    public Outcome restore(Selection selection, Path store, boolean isDryRun, Resources resources) {
         try {
-            RecoveredSleepers.Scratch scratch = isDryRun ? RecoveredSleepers.Scratch.temporary() : scratchIn(store);
-            CheckedRecovery recovery = new CheckedRecovery(config, target, cluster, selection, progress, scratch);
+            RecoveredSleepers.Scratch scratch = RecoveredSleepers.Scratch.in(
+                    isDryRun ? resources.scratch() : scratchIn(store), !isDryRun, resources.nodeBytesMax());
+            CheckedRecovery recovery = new CheckedRecovery(config, target, cluster, selection, progress, scratch, true);
             requireIncarnations(selection.goal(), recovery.allGroups());
-            return new RegionRestore(
-                            config,
-                            recovery,
-                            selection,
-                            store,
-                            group -> new IndexBackups(target, cluster, group),
-                            isDryRun)
-                    .run();
+            return new RegionRestore(config, recovery, selection, store, isDryRun).run();
         } catch (IOException failed) {
             return Outcome.refused(FileErrors.text(failed));
         }
     }
 
     /** The data directory's disk has room for the data; a temporary folder may not, or may be in memory. */
-    private static RecoveredSleepers.Scratch scratchIn(Path store) throws IOException {
+    private static Path scratchIn(Path store) throws IOException {
         Path parent = store.resolve("recovering");
         // An interrupted restore may have left files.
         Folders.deleteAll(parent);
-        return RecoveredSleepers.Scratch.in(parent);
+        return parent;
     }
 
     @Override

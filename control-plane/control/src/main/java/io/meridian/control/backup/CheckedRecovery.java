@@ -2,11 +2,11 @@
 package io.meridian.control.backup;
 
 import io.meridian.control.common.ControlConfig;
-import io.meridian.control.operation.Table;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.segment.Segment;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.RegionId;
@@ -18,9 +18,9 @@ import io.meridian.store.backup.RecoveredSleepers;
 import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.RestorePoint;
 import io.meridian.store.backup.Target;
-import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.StoreException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +34,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers a cluster's groups to one restore point, and checks that they fit each other and a configuration. It holds
- * one group's state at a time. Not thread-safe.
+ * Recovers a cluster's groups to one restore point, and checks that they fit each other and a configuration. Not
+ * thread-safe.
+ *
+ * <p>One group may need all of the heap, so no state is loaded while another is held. The checks therefore work on
+ * {@link Contents}, and a group that they compare with others is loaded once for that, and once more for the work.
  */
 final class CheckedRecovery {
     private final ControlConfig config;
@@ -44,11 +47,40 @@ final class CheckedRecovery {
     private final BackupReader.Selection selection;
     private final ProgressListener progress;
     private final RecoveredSleepers.Scratch scratch;
+    private final boolean checksConfiguration;
     private final Set<String> allGroups;
     private final Set<String> saved = new TreeSet<>();
     private final MovedDatabases moved;
     private final Map<String, Optional<Recovery.Chosen>> chosen = new HashMap<>();
     private final Map<String, KnownMoves> knownMoves = new HashMap<>();
+    private final Map<String, Boolean> haveCatalog = new HashMap<>();
+    private final Map<String, Contents> contents = new HashMap<>();
+
+    /**
+     * What the checks need of a recovered group.
+     *
+     * @param names see {@link Recovery.Recovered#databases}
+     * @param withKeys the ids of the named databases that have keys
+     * @param catalog empty unless it was the metadata group
+     */
+    private record Contents(
+            MovedDatabases.Summary summary,
+            ManagedContents managed,
+            Map<Integer, String> names,
+            Set<Integer> withKeys,
+            Optional<SavedCatalog> catalog) {}
+
+    /**
+     * The segments of a recovered group, which outlive its state.
+     *
+     * @param needed see {@link RecoveredSegments#neededBy}
+     * @param millis the time of that state
+     */
+    record Topics(
+            RecoveredSegments segments,
+            Map<Integer, List<Segment>> needed,
+            Map<Integer, KeyOwnership> ownerships,
+            long millis) {}
 
     /** Work on a recovered group, whose state is released afterwards. */
     @FunctionalInterface
@@ -56,14 +88,18 @@ final class CheckedRecovery {
         T on(Recovery.Recovered recovered) throws IOException, StoreException;
     }
 
-    /** @param cluster the one that made the backups */
+    /**
+     * @param cluster the one that made the backups
+     * @param checksConfiguration whether the configuration is that of the cluster to be restored
+     */
     CheckedRecovery(
             ControlConfig config,
             Target target,
             String cluster,
             BackupReader.Selection selection,
             ProgressListener progress,
-            RecoveredSleepers.Scratch scratch)
+            RecoveredSleepers.Scratch scratch,
+            boolean checksConfiguration)
             throws IOException {
         this.config = config;
         this.target = target;
@@ -71,17 +107,14 @@ final class CheckedRecovery {
         this.selection = selection;
         this.progress = progress;
         this.scratch = scratch;
+        this.checksConfiguration = checksConfiguration;
         this.allGroups = GroupFiles.groups(target, cluster);
         for (String group : allGroups) {
             if (!Recovery.beginsAfter(filesOf(group), selection.goal())) {
                 saved.add(group);
             }
         }
-        this.moved = new MovedDatabases(saved, group -> {
-            try (Recovery.Recovered recovered = recover(group)) {
-                return MovedDatabases.Summary.of(recovered);
-            }
-        });
+        this.moved = new MovedDatabases(saved, group -> contentsOf(group).summary());
     }
 
     /** The groups that have backups, by their names in the backup. */
@@ -92,6 +125,15 @@ final class CheckedRecovery {
     /** Whether a group has backups, and already existed at the restore point. */
     boolean existed(String group) {
         return saved.contains(group);
+    }
+
+    /** Creates an empty folder for files that are not kept. The caller must delete it. */
+    Path newScratchFolder() throws IOException {
+        return scratch.newFolder();
+    }
+
+    IndexBackups indexesOf(String group) {
+        return new IndexBackups(target, cluster, group);
     }
 
     private GroupFiles filesOf(String group) {
@@ -116,31 +158,28 @@ final class CheckedRecovery {
 
     /**
      * Adds the records of databases that have moved into a group since its backup, from the groups that they were in.
-     * Each of those is loaded beside the recovered state, one at a time.
+     * It loads those, so the group's own state must have been released.
      */
-    void addMovedSegments(Recovery.Recovered recovered) throws IOException {
-        RecoveredSegments segments = recovered.segments();
-        Set<Integer> incomplete = segments.incomplete(recovered.state());
-        Set<String> sources = recovered.state().ownerships().entrySet().stream()
+    void addMovedSegments(Topics topics) throws IOException {
+        RecoveredSegments segments = topics.segments();
+        Set<Integer> incomplete = segments.incomplete(topics.needed());
+        Set<String> sources = topics.ownerships().entrySet().stream()
                 .filter(ownership -> incomplete.contains(ownership.getKey()))
                 .flatMap(ownership -> ownership.getValue().layout().fences().stream())
                 .map(Layout.Fence::group)
                 .filter(allGroups::contains)
                 .collect(Collectors.toCollection(TreeSet::new));
-        long sinceMillis = recovered.backup().millis();
+        long sinceMillis = segments.backupMillis();
         // A source may itself have received the database after its backup, so each round starts from earlier ones.
         for (int round = 0; round < sources.size(); round++) {
             long roundMillis = sinceMillis;
             for (String source : sources) {
-                Set<Integer> lacking = segments.incomplete(recovered.state());
+                Set<Integer> lacking = segments.incomplete(topics.needed());
                 if (lacking.isEmpty()) {
                     return;
                 }
                 Recovery.Moved wanted = new Recovery.Moved(
-                        lacking,
-                        roundMillis,
-                        recovered.millis(),
-                        selection.goal().incarnations());
+                        lacking, roundMillis, topics.millis(), selection.goal().incarnations());
                 Optional<RecoveredSegments> found =
                         Recovery.movedSegments(filesOf(source), wanted, AllCommands.TABLE, progressOf(source), scratch);
                 if (found.isPresent()) {
@@ -194,40 +233,30 @@ final class CheckedRecovery {
         });
     }
 
-    /** Reads everything that a restore of a group needs, and throws if something is damaged or missing. */
-    GroupRows.Row check(String group) throws IOException {
-        // The group's state is released before those of other groups are loaded.
-        Intact intact = requireIntact(group);
-        if (selection.isOfAllGroups()) {
-            for (Database database : config.databases().all()) {
-                var _ = moved.requireComplete(MovedDatabases.Subject.of(database), group);
-            }
-            for (MovedDatabases.Subject database : intact.movedManaged()) {
-                var _ = moved.requireComplete(database, group);
-            }
+    /** Loads a group unless it has been loaded before. No state may be held. */
+    private Contents contentsOf(String group) throws IOException {
+        Contents known = contents.get(group);
+        if (known != null) {
+            return known;
         }
-        if (!intact.row().problem().equals(Table.NONE)) {
-            throw new UnusableException("backup " + intact.row().backup() + " can be restored, but "
-                    + intact.row().problem());
+        try (Recovery.Recovered recovered = recover(group)) {
+            return remember(group, recovered);
         }
-        return intact.row();
     }
 
-    private record Intact(GroupRows.Row row, List<MovedDatabases.Subject> movedManaged) {}
-
-    private Intact requireIntact(String group) throws IOException {
-        try (Recovery.Recovered recovered = recover(group)) {
-            if (recovered.damage().isPresent()) {
-                throw new UnusableException(recovered.damage().get());
-            }
-            addMovedSegments(recovered);
-            recovered.checkFiles(progressOf(group));
-            moved.remember(group, recovered);
-            if (wasMetadataGroup(group)) {
-                SavedCatalog.of(recovered.state()).requireBackups(this::chosenFor);
-            }
-            return new Intact(GroupRows.Row.of(recovered), movedIn(ManagedContents.of(recovered.state())));
-        }
+    private Contents remember(String group, Recovery.Recovered recovered) throws IOException {
+        GroupState state = recovered.state();
+        Contents found = new Contents(
+                MovedDatabases.Summary.of(recovered),
+                ManagedContents.of(state),
+                recovered.databases(),
+                recovered.databases().keySet().stream()
+                        .filter(id -> state.memoryBytes(id) > 0)
+                        .collect(Collectors.toSet()),
+                wasMetadataGroup(group) ? Optional.of(SavedCatalog.of(state)) : Optional.empty());
+        contents.put(group, found);
+        moved.remember(group, found.summary());
+        return found;
     }
 
     private static List<MovedDatabases.Subject> movedIn(ManagedContents managed) {
@@ -247,23 +276,58 @@ final class CheckedRecovery {
      * different database or in none.
      */
     <T> T with(String group, Work<T> work) throws IOException, StoreException {
-        GroupId own = newNameOf(group);
-        Optional<SavedCatalog> inherited =
-                own.equals(config.topology().metadataGroup().id()) ? catalogOutside(group) : Optional.empty();
-        try (Recovery.Recovered recovered = recover(group)) {
-            moved.remember(group, recovered);
-            ManagedContents managed = ManagedContents.of(recovered.state());
-            requireConfigured(recovered, managed, own);
-            requireManaged(managed, own);
-            if (wasMetadataGroup(group)) {
-                SavedCatalog catalog = SavedCatalog.of(recovered.state());
-                catalog.requireBackups(this::chosenFor);
-                catalog.requireRegions(config, savedRegions(), savedRegion());
-            }
+        boolean becomesMetadataGroup = checksConfiguration
+                && newNameOf(group).equals(config.topology().metadataGroup().id());
+        Optional<SavedCatalog> inherited = becomesMetadataGroup ? catalogOutside(group) : Optional.empty();
+        Work<T> whole = recovered -> {
             if (inherited.isPresent()) {
                 inherited.get().copyRecordsTo(recovered.state());
             }
             return work.on(recovered);
+        };
+        Optional<T> result = contents.containsKey(group) ? Optional.empty() : tryAlone(group, whole);
+        if (result.isPresent()) {
+            return result.get();
+        }
+        requireFit(group, contentsOf(group));
+        try (Recovery.Recovered recovered = recover(group)) {
+            return whole.on(recovered);
+        }
+    }
+
+    /** Checks a group and runs the work in one load; empty if the checks need other groups. */
+    private <T> Optional<T> tryAlone(String group, Work<T> work) throws IOException, StoreException {
+        try (Recovery.Recovered recovered = recover(group)) {
+            Contents found = remember(group, recovered);
+            if (selection.isOfAllGroups() && !found.managed().ownerships().isEmpty()) {
+                return Optional.empty();
+            }
+            requireFit(group, found);
+            return Optional.of(work.on(recovered));
+        }
+    }
+
+    /** Loads the other groups of the databases that have moved. */
+    private void requireFit(String group, Contents found) throws IOException, StoreException {
+        if (checksConfiguration) {
+            requireConfigured(found, newNameOf(group));
+            requireManaged(found.managed(), newNameOf(group));
+        }
+        if (selection.isOfAllGroups()) {
+            for (Database database : config.databases().all()) {
+                if (found.managed().ownerships().containsKey(database.id())) {
+                    var _ = moved.requireComplete(MovedDatabases.Subject.of(database), group);
+                }
+            }
+            for (MovedDatabases.Subject database : movedIn(found.managed())) {
+                var _ = moved.requireComplete(database, group);
+            }
+        }
+        if (found.catalog().isPresent()) {
+            found.catalog().get().requireBackups(this::chosenFor);
+            if (checksConfiguration) {
+                found.catalog().get().requireRegions(config, savedRegions(), savedRegion());
+            }
         }
     }
 
@@ -295,10 +359,7 @@ final class CheckedRecovery {
         List<KnownMoves> histories = new ArrayList<>();
         for (String any : allGroups) {
             // A database may have been created and deleted since, and the catalog be restored to a time in between.
-            boolean hasCatalog = Recovery.chosenFor(filesOf(any), RestorePoint.NEWEST)
-                    .filter(Recovery.Chosen::isMetadataGroup)
-                    .isPresent();
-            histories.add(hasCatalog ? KnownMoves.read(filesOf(any), millis) : movesOf(any));
+            histories.add(hasCatalog(any) ? KnownMoves.read(filesOf(any), millis) : movesOf(any));
         }
         Set<Integer> created = KnownMoves.createdIn(group, histories);
         ManagedContents managed = ManagedContents.of(state);
@@ -313,6 +374,17 @@ final class CheckedRecovery {
         state.ownerships().forEach((id, ownership) -> layouts.put(id, ownership.layout()));
         layouts.values().removeIf(layout -> !layout.has(own.toString()));
         return layouts;
+    }
+
+    private boolean hasCatalog(String group) throws IOException {
+        if (!haveCatalog.containsKey(group)) {
+            haveCatalog.put(
+                    group,
+                    Recovery.chosenFor(filesOf(group), RestorePoint.NEWEST)
+                            .filter(Recovery.Chosen::isMetadataGroup)
+                            .isPresent());
+        }
+        return Objects.requireNonNull(haveCatalog.get(group));
     }
 
     private KnownMoves movesOf(String group) throws IOException {
@@ -334,29 +406,25 @@ final class CheckedRecovery {
         }
         for (String other : saved) {
             if (wasMetadataGroup(other)) {
-                try (Recovery.Recovered recovered = recover(other)) {
-                    moved.remember(other, recovered);
-                    return Optional.of(SavedCatalog.of(recovered.state()));
-                }
+                return contentsOf(other).catalog();
             }
         }
         return Optional.empty();
     }
 
-    private void requireConfigured(Recovery.Recovered recovered, ManagedContents managed, GroupId own)
-            throws IOException, StoreException {
-        GroupState state = recovered.state();
-        for (Map.Entry<Integer, String> named : recovered.databases().entrySet()) {
+    private void requireConfigured(Contents found, GroupId own) throws IOException, StoreException {
+        ManagedContents managed = found.managed();
+        for (Map.Entry<Integer, String> named : found.names().entrySet()) {
             int id = named.getKey();
             if (managed.isManaged(id)) {
                 continue;
             }
-            KeyOwnership ownership = state.ownerships().get(id);
+            KeyOwnership ownership = managed.ownerships().get(id);
             Optional<Database> here = config.databases()
                     .find(id)
                     .filter(database ->
                             ownership != null || database.placement().group().equals(own));
-            boolean hasKeys = state.memoryBytes(id) > 0;
+            boolean hasKeys = found.withKeys().contains(id);
             // A database without keys may still have users.
             if ((hasKeys || here.isPresent()) && !here.map(Database::name).equals(Optional.of(named.getValue()))) {
                 throw new StoreException("in the backup, id " + id + " belongs to database '" + named.getValue()

@@ -7,7 +7,6 @@ import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
-import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,13 +22,10 @@ final class GroupRows {
 
     /** The summary of a recovered state. */
     record Row(String backup, long index, Instant time, long keys, String digest, String problem) {
+        /** Omits lost segments, which are known only once those of moved databases have been added. */
         static Row of(Recovery.Recovered recovered) {
             List<String> problems = new ArrayList<>();
             recovered.damage().ifPresent(problems::add);
-            LostSegments lost = recovered.segments().lost(recovered.state());
-            if (!lost.isEmpty()) {
-                problems.add(lost.describe());
-            }
             recovered.sleepers().describeLost(recovered.state()).ifPresent(problems::add);
             return new Row(
                     recovered.backup().id(),
@@ -38,6 +34,14 @@ final class GroupRows {
                     recovered.state().databases().keyCount(),
                     recovered.digest(),
                     problems.isEmpty() ? Table.NONE : String.join("; ", problems));
+        }
+
+        boolean hasProblem() {
+            return !problem.equals(Table.NONE);
+        }
+
+        Row with(String another) {
+            return new Row(backup, index, time, keys, digest, hasProblem() ? problem + "; " + another : another);
         }
     }
 

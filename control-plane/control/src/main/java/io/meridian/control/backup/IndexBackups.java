@@ -5,17 +5,20 @@ import io.meridian.engine.Bytes;
 import io.meridian.store.Replica;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.Target;
+import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.log.Folders;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -26,6 +29,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +47,10 @@ import org.slf4j.LoggerFactory;
 public final class IndexBackups {
     private static final Logger LOG = LoggerFactory.getLogger(IndexBackups.class);
     private static final int PART_BYTES = 8 << 20;
+    /** Lucene's footer: a magic number, an algorithm, and the CRC32 of all bytes before it as a long. */
+    private static final int FOOTER_BYTES = 16;
+
+    private static final int FOOTER_MAGIC = 0xC02893E8;
     private static final String CONTENTS = "/contents";
     private static final Pattern PART = Pattern.compile("(\\w[\\w-]*/\\w[\\w.]*)@[0-9a-f]+@\\d+");
 
@@ -124,32 +132,90 @@ public final class IndexBackups {
 
     /** Writes the intact indexes into the root folder of a node that is not running. */
     void restore(Path root) throws IOException {
-        for (String name : files.list("")) {
-            if (name.matches("\\w[\\w-]*" + CONTENTS)) {
-                Path folder = root.resolve(name.substring(0, name.indexOf('/')));
+        for (String index : savedIndexes()) {
+            Path folder = root.resolve(index);
+            Folders.deleteAll(folder);
+            try {
+                Files.createDirectories(folder);
+                read(partsOf(index), file -> Files.newOutputStream(root.resolve(file)));
+            } catch (IOException unusable) {
+                LOG.warn("the index in {} will be built from the keys: {}", folder, FileErrors.text(unusable));
                 Folders.deleteAll(folder);
-                try {
-                    Files.createDirectories(folder);
-                    for (String part : files.get(name).toString().lines().toList()) {
-                        append(root, part);
-                    }
-                } catch (IOException unusable) {
-                    LOG.warn("the index in {} will be built from the keys: {}", folder, FileErrors.text(unusable));
-                    Folders.deleteAll(folder);
-                }
             }
         }
     }
 
-    private void append(Path root, String name) throws IOException {
-        Matcher part = PART.matcher(name);
-        if (!part.matches()) {
-            throw new IOException("not a part of an index: " + name);
+    /** Reads all indexes as a restore does, and describes each that it would leave out. */
+    List<String> check() throws IOException {
+        List<String> problems = new ArrayList<>();
+        for (String index : savedIndexes()) {
+            List<String> parts = List.of();
+            try {
+                parts = partsOf(index);
+                read(parts, _ -> OutputStream.nullOutputStream());
+            } catch (UnusableException unusable) {
+                // A running cluster may have replaced or deleted the copy meanwhile.
+                boolean isCurrent = savedIndexes().contains(index) && (parts.isEmpty() || parts.equals(partsOf(index)));
+                if (isCurrent) {
+                    problems.add("an index must be rebuilt from its keys: " + unusable.getMessage() + ". Delete "
+                            + files + index + ", and the next backup uploads it again");
+                }
+            }
         }
-        Files.write(
-                root.resolve(part.group(1)),
-                files.get(name).toArray(),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+        return problems;
+    }
+
+    private List<String> savedIndexes() throws IOException {
+        return files.list("").stream()
+                .filter(name -> name.matches("\\w[\\w-]*" + CONTENTS))
+                .map(name -> name.substring(0, name.indexOf('/')))
+                .toList();
+    }
+
+    private List<String> partsOf(String index) throws IOException {
+        return files.get(index + CONTENTS).toString().lines().toList();
+    }
+
+    private interface Destination {
+        OutputStream create(String file) throws IOException;
+    }
+
+    private void read(List<String> parts, Destination destination) throws IOException {
+        Map<String, List<String>> byFile = new LinkedHashMap<>();
+        for (String name : parts) {
+            Matcher part = PART.matcher(name);
+            if (!part.matches()) {
+                throw new UnusableException("not a part of an index: " + name);
+            }
+            byFile.computeIfAbsent(part.group(1), _ -> new ArrayList<>()).add(name);
+        }
+        for (Map.Entry<String, List<String>> file : byFile.entrySet()) {
+            try (OutputStream out = destination.create(file.getKey())) {
+                copy(file.getKey(), file.getValue(), out);
+            }
+        }
+    }
+
+    /** The checksums of the parts do not show damage from before the upload; the one in Lucene's footer does. */
+    private void copy(String file, List<String> parts, OutputStream out) throws IOException {
+        CRC32 sum = new CRC32();
+        // The last bytes read, which are not in the sum yet.
+        byte[] end = {};
+        for (String name : parts) {
+            Bytes part = files.get(name);
+            out.write(part.array(), part.offset(), part.length());
+            byte[] unsummed = Arrays.copyOf(end, end.length + part.length());
+            System.arraycopy(part.array(), part.offset(), unsummed, end.length, part.length());
+            int length = Math.max(0, unsummed.length - FOOTER_BYTES);
+            sum.update(unsummed, 0, length);
+            end = Arrays.copyOfRange(unsummed, length, unsummed.length);
+        }
+        ByteBuffer footer = ByteBuffer.wrap(end);
+        if (end.length == FOOTER_BYTES && footer.getInt(0) == FOOTER_MAGIC) {
+            sum.update(end, 0, FOOTER_BYTES - Long.BYTES);
+            if (sum.getValue() != footer.getLong(FOOTER_BYTES - Long.BYTES)) {
+                throw new UnusableException(file + " was damaged before it was uploaded");
+            }
+        }
     }
 }

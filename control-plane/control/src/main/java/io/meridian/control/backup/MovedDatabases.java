@@ -83,9 +83,9 @@ final class MovedDatabases {
         this.recovering = recovering;
     }
 
-    /** Caches a recovered group, so that it is not recovered again. */
-    void remember(String group, Recovery.Recovered recovered) {
-        seen.put(group, Summary.of(recovered));
+    /** Records a group that has been recovered for another purpose. */
+    void remember(String group, Summary summary) {
+        seen.put(group, summary);
     }
 
     /** Whether a group has, or has deleted, a managed database with this id, which may be an adopted one. */

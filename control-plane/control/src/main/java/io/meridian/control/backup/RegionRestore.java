@@ -4,16 +4,22 @@ package io.meridian.control.backup;
 import io.meridian.control.common.ControlConfig;
 import io.meridian.control.operation.Outcome;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.segment.Segment;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.VoterSpread;
 import io.meridian.proto.DatabaseRecord;
+import io.meridian.store.backup.RecoveredSegments;
 import io.meridian.store.backup.Recovery;
+import io.meridian.store.backup.UnusableException;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.log.Folders;
 import io.meridian.store.membership.RestoredGroups;
 import io.meridian.store.raft.RestoredReplica;
+import io.meridian.store.segment.LostSegments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,6 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A group that the configuration has becomes a replica at the node's first start. Any other one that has
  * databases waits in {@link RestoredGroups} until the running cluster has added it.
+ *
+ * <p>A dry run and a check run the same steps, but write each group into a scratch folder, and delete it again.
  */
 final class RegionRestore {
     private static final Logger LOG = LoggerFactory.getLogger(RegionRestore.class);
@@ -41,30 +48,25 @@ final class RegionRestore {
     private final CheckedRecovery recovery;
     private final BackupReader.Selection selection;
     private final Path store;
-    private final RestoredGroups unlisted;
-    private final Function<String, IndexBackups> indexes;
     private final boolean isDryRun;
     private final Map<String, Integer> pausedQueues = new TreeMap<>();
     private final Set<String> contestedNotes = new TreeSet<>();
     // Moved databases whose configuration does not say what they survive. A backup does not record its group's voters.
     private final Set<String> withoutSurvival = new TreeSet<>();
 
-    /** The summary of a written state. The state itself must be released before it is loaded again for verification. */
-    private record Unverified(GroupRows.Row row, RestoredReplica.Written written) {}
+    /** The summary of a written state. The state itself must be released before any is loaded again. */
+    private record Unverified(GroupRows.Row row, RestoredReplica.Written written, CheckedRecovery.Topics topics) {}
 
     RegionRestore(
             ControlConfig config,
             CheckedRecovery recovery,
             BackupReader.Selection selection,
             Path store,
-            Function<String, IndexBackups> indexes,
             boolean isDryRun) {
-        this.indexes = indexes;
         this.config = config;
         this.recovery = recovery;
         this.selection = selection;
         this.store = store;
-        this.unlisted = new RestoredGroups(store);
         this.isDryRun = isDryRun;
     }
 
@@ -104,7 +106,7 @@ final class RegionRestore {
         others.forEach(left::remove);
         Outcome outcome = GroupRows.forEach(groups, selection, summary(left), group -> {
             GroupRows.Row there = alreadyRestored.get(group);
-            return there != null ? there : isDryRun ? rehearse(group) : restore(group);
+            return there != null ? there : isDryRun ? rehearse(group) : restore(group, store);
         });
         if (outcome.state() == Outcome.State.DONE && !isDryRun) {
             // Last, so that they never take disk space that the keys need.
@@ -115,10 +117,23 @@ final class RegionRestore {
                 : outcome;
     }
 
+    /** Rehearses the restore of a group of any region, and throws if anything is damaged or missing. */
+    GroupRows.Row check(String group) throws IOException, StoreException {
+        GroupRows.Row row = rehearse(group);
+        recovery.progressOf(group).report("checking index files", 0, 0);
+        for (String problem : recovery.indexesOf(group).check()) {
+            row = row.with(problem);
+        }
+        if (row.hasProblem()) {
+            throw new UnusableException("backup " + row.backup() + " can be restored, but " + row.problem());
+        }
+        return row;
+    }
+
     private void restoreIndexes(String group) {
         recovery.progressOf(group).report("writing index files", 0, 0);
         try {
-            indexes.apply(group).restore(IndexBackups.rootIn(config.data()));
+            recovery.indexesOf(group).restore(IndexBackups.rootIn(config.data()));
         } catch (IOException failed) {
             LOG.warn("the indexes of group {} will be built from the keys: {}", group, FileErrors.text(failed));
         }
@@ -199,8 +214,14 @@ final class RegionRestore {
     }
 
     private RestoredReplica replicaOf(String group) {
+        return replicaIn(store, group);
+    }
+
+    private RestoredReplica replicaIn(Path folder, String group) {
         String own = recovery.newNameOf(group).toString();
-        return isListed(group) ? new RestoredReplica(store, own) : new RestoredReplica(unlisted.stateOf(own));
+        return isListed(group)
+                ? new RestoredReplica(folder, own)
+                : new RestoredReplica(new RestoredGroups(folder).stateOf(own));
     }
 
     /**
@@ -220,7 +241,7 @@ final class RegionRestore {
         if (replicaOf(group).exists()) {
             prepare(group, recovered);
             replicaOf(group).requireSame(recovered.state());
-            rows.put(group, row);
+            rows.put(group, withLost(row, recovered.segments().lost(RecoveredSegments.neededBy(recovered.state()))));
         }
         return row;
     }
@@ -265,40 +286,55 @@ final class RegionRestore {
     }
 
     private GroupRows.Row rehearse(String group) throws IOException, StoreException {
-        return recovery.with(group, recovered -> {
-            recovery.addMovedSegments(recovered);
-            recovered.checkFiles(recovery.progressOf(group));
-            var _ = contested(group, recovered);
-            noteSurvival(recovered);
-            return GroupRows.Row.of(recovered);
-        });
+        Path folder = recovery.newScratchFolder();
+        try {
+            return restore(group, folder);
+        } finally {
+            Folders.deleteAll(folder);
+        }
     }
 
-    private GroupRows.Row restore(String group) throws IOException, StoreException {
-        Unverified unverified = recovery.with(group, recovered -> write(group, recovered));
+    private GroupRows.Row restore(String group, Path folder) throws IOException, StoreException {
+        Unverified unverified = recovery.with(group, recovered -> write(group, recovered, folder));
+        CheckedRecovery.Topics topics = unverified.topics();
+        LostSegments lost;
+        try (RecoveredSegments segments = topics.segments()) {
+            recovery.addMovedSegments(topics);
+            lost = segments.lost(topics.needed());
+            segments.writeTo(unverified.written().segments(), topics.needed(), recovery.progressOf(group));
+        }
         recovery.progressOf(group).report("verifying what was written", 0, 0);
-        replicaOf(group).finish(unverified.written(), AllCommands.TABLE);
-        return unverified.row();
+        replicaIn(folder, group).finish(unverified.written(), AllCommands.TABLE);
+        return withLost(unverified.row(), lost);
     }
 
-    private Unverified write(String group, Recovery.Recovered recovered) throws IOException, StoreException {
-        recovery.addMovedSegments(recovered);
+    private static GroupRows.Row withLost(GroupRows.Row row, LostSegments lost) {
+        return lost.isEmpty() ? row : row.with(lost.describe());
+    }
+
+    private Unverified write(String group, Recovery.Recovered recovered, Path folder)
+            throws IOException, StoreException {
         recovery.progressOf(group).report("writing the state", 0, 0);
         GroupRows.Row row = GroupRows.Row.of(recovered);
+        Map<Integer, KeyOwnership> ownerships = recovered.state().ownerships();
         prepare(group, recovered);
         recovered.sleepers().sleepAgain(recovered.state());
         RestoredReplica.Written written =
-                replicaOf(group).write(recovered.state(), recovered.sleepers(), recovered.sleepers()::isLost);
-        recovered.segments().writeTo(written.segments(), recovered.state(), recovery.progressOf(group));
+                replicaIn(folder, group).write(recovered.state(), recovered.sleepers(), recovered.sleepers()::isLost);
         if (!isListed(group)) {
-            unlisted.describe(
-                    written.file(),
-                    ManagedContents.of(recovered.state())
-                            .describe(recovery.newNameOf(group), recovery::newNameOfRegion, config.databases())
-                            .setDigest(written.digest())
-                            .setMemoryBytes(recovered.state().residentBytes())
-                            .build());
+            new RestoredGroups(folder)
+                    .describe(
+                            written.file(),
+                            ManagedContents.of(recovered.state())
+                                    .describe(recovery.newNameOf(group), recovery::newNameOfRegion, config.databases())
+                                    .setDigest(written.digest())
+                                    .setMemoryBytes(recovered.state().residentBytes())
+                                    .build());
         }
-        return new Unverified(row, written);
+        Map<Integer, List<Segment>> needed = RecoveredSegments.neededBy(recovered.state());
+        return new Unverified(
+                row,
+                written,
+                new CheckedRecovery.Topics(recovered.segments().retain(), needed, ownerships, recovered.millis()));
     }
 }

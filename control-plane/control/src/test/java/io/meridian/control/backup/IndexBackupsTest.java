@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.Target;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class IndexBackupsTest {
     @TempDir
@@ -70,5 +74,26 @@ final class IndexBackupsTest {
         backups().restore(folder.resolve("new"));
 
         assertThat(filesIn("new")).containsExactly(folder.resolve("new/2-b/segments_1"));
+        assertThat(backups().check()).singleElement().asString().contains("1-a", "is damaged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 99, (8 << 20) + 5})
+    void aFileThatWasDamagedBeforeItsUploadIsFoundByItsFooter(int bytes) throws IOException {
+        Path file = file("1-a/_0.cfs", bytes, 1);
+        ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file)).putInt(bytes - 16, 0xC02893E8);
+        CRC32 sum = new CRC32();
+        sum.update(content.array(), 0, bytes - 8);
+        Files.write(file, content.putLong(bytes - 8, sum.getValue()).array());
+        backups().save(Stream.of(List.of(file)));
+        assertThat(backups().check()).isEmpty();
+
+        backups().save(Stream.empty());
+        content.array()[bytes - 9] ^= 1;
+        backups().save(Stream.of(List.of(Files.write(file, content.array()))));
+        backups().restore(folder.resolve("new"));
+
+        assertThat(backups().check()).singleElement().asString().contains("_0.cfs was damaged before");
+        assertThat(filesIn("new")).isEmpty();
     }
 }
