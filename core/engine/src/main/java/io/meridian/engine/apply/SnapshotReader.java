@@ -29,6 +29,9 @@ public final class SnapshotReader {
     /** About the least memory that a key takes, cold or not. */
     private static final int KEY_BYTES = 64;
 
+    /** The values of a restored state go cold as they are loaded, once it takes 1/N of the free heap. */
+    private static final int RESTORED_SHARE = 256;
+
     private final BlockReader blocks;
     private final GroupState state;
     private long keys;
@@ -168,8 +171,12 @@ public final class SnapshotReader {
         // A table cannot be changed until it is complete, so its values must leave room for its remaining keys.
         BooleanSupplier fits =
                 () -> cold.storage().makeRoomFor(state.residentBytes() + pendingBytes + keysLeft * KEY_BYTES);
+        // A restored state has no incarnation yet. Unlike a snapshot that a node saved, it has all cold values inline.
+        // They must not fill the memory, because the keys that follow may need all of it, and cannot make room first.
+        boolean startsCold = state.incarnation() == 0
+                && !cold.storage().fitsHeap(RESTORED_SHARE * (state.residentBytes() + pendingBytes));
         try {
-            if (!fits.getAsBoolean() && cold.isEnabled(DatabaseIds.ownerOf(block.database()))) {
+            if ((startsCold || !fits.getAsBoolean()) && cold.isEnabled(DatabaseIds.ownerOf(block.database()))) {
                 block.spill(cold.storage());
             }
             while (cold.spillableBytes() > 0 && !fits.getAsBoolean()) {
