@@ -349,3 +349,17 @@ groups:
         annotations:
           summary: The log archive of group {{ $labels.group }} has a gap; see the log of {{ $labels.instance }}.
           runbook_url: docs/runbooks.md#a-backup-that-is-late
+      - alert: MeridianRestoreDrillFailed
+        expr: max by (cluster) (meridian_backup_drill_failed * on (job, instance) group_left (cluster) meridian_node) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: The newest backups of cluster {{ $labels.cluster }} cannot be restored completely.
+          runbook_url: docs/runbooks.md#failed-restore-drills
+      - alert: MeridianRestoreDrillIncomplete
+        expr: >-
+          max by (cluster) (meridian_backup_drill_incomplete * on (job, instance) group_left (cluster) meridian_node) == 1
+        for: 12h
+        labels: {severity: warning}
+        annotations:
+          summary: The restore drills of cluster {{ $labels.cluster }} have not finished for 12 hours.
+          runbook_url: docs/runbooks.md#failed-restore-drills

@@ -423,6 +423,32 @@ tests:
               summary: The log archive of group us/0 has a gap; see the log of a.
               runbook_url: docs/runbooks.md#a-backup-that-is-late
 
+  - name: a restore drill fails, and another cluster's cannot finish
+    input_series:
+      - {series: 'meridian_node{instance="a", cluster="shop", region="us", node="a"}', values: 1x730}
+      - {series: 'meridian_node{instance="b", cluster="other", region="us", node="b"}', values: 1x730}
+      - {series: 'meridian_backup_drill_failed{instance="a"}', values: 0x5 1x5}
+      - {series: 'meridian_backup_drill_failed{instance="b"}', values: 0x10}
+      - {series: 'meridian_backup_drill_incomplete{instance="a"}', values: 0x730}
+      - {series: 'meridian_backup_drill_incomplete{instance="b"}', values: 1x730}
+    alert_rule_test:
+      - {alertname: MeridianRestoreDrillFailed, eval_time: 5m, exp_alerts: []}
+      - alertname: MeridianRestoreDrillFailed
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop}
+            exp_annotations:
+              summary: The newest backups of cluster shop cannot be restored completely.
+              runbook_url: docs/runbooks.md#failed-restore-drills
+      - {alertname: MeridianRestoreDrillIncomplete, eval_time: 719m, exp_alerts: []}
+      - alertname: MeridianRestoreDrillIncomplete
+        eval_time: 721m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: other}
+            exp_annotations:
+              summary: The restore drills of cluster other have not finished for 12 hours.
+              runbook_url: docs/runbooks.md#failed-restore-drills
+
   - name: deliveries stay overdue, on b only briefly
     input_series:
       - {series: 'meridian_queue_overdue_seconds{instance="a"}', values: 61+60x10}

@@ -16,6 +16,7 @@ import io.meridian.server.node.StartException;
 import java.io.File;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -81,7 +82,9 @@ final class ServerCommand implements Callable<Integer> {
             LOG.warn("configuration: {}", warning);
         }
         JitWarmUp.markCold();
-        Node node = Node.start(config);
+        String file = option.file().toAbsolutePath().toString();
+        Node node = Node.start(
+                config, Optional.empty(), List.of(Meridian.class.getName(), "admin", "check-backup", "--config", file));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
         G1Trimmer.install(node::dataBytes);
         LOG.info(

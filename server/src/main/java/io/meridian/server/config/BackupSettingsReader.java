@@ -60,7 +60,8 @@ final class BackupSettingsReader {
         return values.find(Settings.BACKUP_FOLDER)
                 .<Location>map(folder -> new Folder(base.resolve(folder)))
                 .or(() -> values.find(Settings.BACKUP_BUCKET).map(name -> bucket(name, values)))
-                .map(location -> new BackupSettings(location, policy, encryption));
+                .map(location ->
+                        new BackupSettings(location, policy, encryption, values.get(Settings.BACKUP_DRILL_INTERVAL)));
     }
 
     private static List<BackupKey> readKeys(Path file, BiConsumer<String, String> report) {

@@ -476,6 +476,12 @@ final class Settings {
             "10s",
             "The longest delay before a write is archived, and so the most data lost if the whole "
                     + "cluster is lost.");
+    static final Setting<Duration> BACKUP_DRILL_INTERVAL = TABLE.withDefault(
+            "backup.drill-interval",
+            SettingType.duration("0s", "365d"),
+            "1d",
+            "How often one node of the cluster checks that the newest backups can be restored. It reads all of "
+                    + "them from the target each time. `0s` turns these drills off.");
     static final Setting<Duration> BACKUP_RETENTION = TABLE.withAlias(
             "keep",
             TABLE.withDefault(

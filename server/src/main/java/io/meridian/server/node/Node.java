@@ -50,6 +50,7 @@ import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +74,7 @@ public final class Node implements AutoCloseable {
     private final NodeClock clock;
     private final NodeConfig config;
     private final Optional<SharedResources> given;
+    private final List<String> backupCheck;
     private final Components components = new Components();
     private final Health health = new Health();
     // Recreated whenever the serving components restart.
@@ -94,7 +96,8 @@ public final class Node implements AutoCloseable {
     // Why the node is not ready; empty while it serves. Shown by the admin port, which opens first and closes last.
     private volatile String notServing = "is starting";
 
-    private Node(NodeConfig config, Optional<SharedResources> given) {
+    private Node(NodeConfig config, Optional<SharedResources> given, List<String> backupCheck) {
+        this.backupCheck = backupCheck;
         this.clock = given.map(SharedResources::clock).orElseGet(NodeClock::ofSystem);
         this.config = config;
         this.given = given;
@@ -124,7 +127,13 @@ public final class Node implements AutoCloseable {
 
     /** Starts one of several nodes in a process. The caller closes the shared resources after all nodes. */
     public static Node start(NodeConfig config, Optional<SharedResources> given) throws StartException {
-        Node node = new Node(config, given);
+        return start(config, given, List.of());
+    }
+
+    /** Starts a node that also runs restore drills; see {@link Backups#start} for the check. */
+    public static Node start(NodeConfig config, Optional<SharedResources> given, List<String> backupCheck)
+            throws StartException {
+        Node node = new Node(config, given, backupCheck);
         node.health.addReadinessCheck("node", node::notReadyReason);
         try {
             node.startComponents();
@@ -363,6 +372,7 @@ public final class Node implements AutoCloseable {
                 Backups.start(
                         config.control(),
                         config.backup(),
+                        backupCheck,
                         serving.store(),
                         (replica, retention) -> serving.indexes().filesOf(new IndexedReplica.Of(replica), retention),
                         serving::topology,

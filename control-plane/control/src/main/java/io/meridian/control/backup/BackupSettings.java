@@ -4,11 +4,16 @@ package io.meridian.control.backup;
 import io.meridian.store.backup.BackupPolicy;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The storage location, schedule and encryption of backups. */
-public record BackupSettings(Location location, BackupPolicy policy, Encryption encryption) {
+/**
+ * The storage location, schedule and encryption of backups.
+ *
+ * @param drillInterval the time between two restore drills; zero if there are none
+ */
+public record BackupSettings(Location location, BackupPolicy policy, Encryption encryption, Duration drillInterval) {
     /** The first key encrypts, and all decrypt. Without any, backups are not encrypted. */
     public record Encryption(List<BackupKey> keys, boolean acceptsUnencrypted) {
         public static final Encryption NONE = new Encryption(List.of(), true);

@@ -65,6 +65,9 @@ public final class Backups implements AutoCloseable {
     // Keyed by replica, not by name: between two ticks a group may be dropped, with its metrics, and recreated.
     private final Map<Replica, GroupBackups> groups = new ConcurrentHashMap<>();
     private final LeaderTasks archiving;
+    private final DrillProcess drillProcess;
+    private final RestoreDrills drills;
+    private final boolean hasDrills;
     private final ExecutorService backupThread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("backup").factory());
     private final Thread watch =
@@ -74,6 +77,7 @@ public final class Backups implements AutoCloseable {
     private Backups(
             ControlConfig config,
             BackupSettings settings,
+            List<String> check,
             Store store,
             IndexBackups.Local indexes,
             Supplier<Topology> topology,
@@ -87,12 +91,21 @@ public final class Backups implements AutoCloseable {
         this.indexes = indexes;
         this.topology = topology;
         this.meters = meters;
+        this.drillProcess = new DrillProcess(check, config.data(), store);
+        this.drills = new RestoreDrills(target, config.cluster(), settings.drillInterval(), drillProcess, clock);
+        this.hasDrills = !check.isEmpty() && settings.drillInterval().isPositive();
     }
 
-    /** Starts backups if they are configured, and registers the operations. Close the result before the store. */
+    /**
+     * Starts backups if they are configured, and registers the operations. Close the result before the store.
+     *
+     * @param check the main class and the arguments with which a new JVM checks this node's backups; empty if the node
+     *     has no configuration file, and so runs no restore drills
+     */
     public static AutoCloseable start(
             ControlConfig config,
             Optional<BackupSettings> settings,
+            List<String> check,
             Store store,
             IndexBackups.Local indexes,
             Supplier<Topology> topology,
@@ -105,7 +118,7 @@ public final class Backups implements AutoCloseable {
             operations.add("backups", Operation.Role.READ, _ -> Outcome.refused(Targets.NOT_CONFIGURED));
             return () -> {};
         }
-        Backups backups = new Backups(config, settings.get(), store, indexes, topology, meters);
+        Backups backups = new Backups(config, settings.get(), check, store, indexes, topology, meters);
         operations.add(
                 "backup",
                 Operation.Role.OPERATE,
@@ -121,6 +134,9 @@ public final class Backups implements AutoCloseable {
                         .anyMatch(node -> node.id().name().equals(name)));
         doctor.check("the backup storage", marks);
         doctor.reportBackupStorage(marks::last);
+        doctor.check("restore drills", backups.drills);
+        backups.drills.addTo(meters);
+        backups.drillProcess.deleteFiles();
         backups.watch.start();
         return backups;
     }
@@ -228,6 +244,9 @@ public final class Backups implements AutoCloseable {
         if (replica.incarnation() != 0) {
             archiving.runWhileLeader(
                     "backup-archive-" + replica.group(), replica, tenure -> archive(backups, replica, tenure));
+        }
+        if (hasDrills && topology.get().metadataGroup().id().toString().equals(replica.group())) {
+            archiving.runWhileLeader("restore-drill", replica, drills::lead);
         }
     }
 

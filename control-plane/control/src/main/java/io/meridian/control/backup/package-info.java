@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Backup and restore. {@code Backups} takes backups and archives the log on a running node; {@code BackupReader} lists,
- * checks and restores them offline.
+ * checks and restores them offline. {@code RestoreDrills} runs that check on a schedule.
  *
  * <p>A group's files are in {@code CLUSTER/GROUP/INCARNATION} of the target. Besides each interval, a leader takes a
  * backup when the configured databases change, after a gap in the archive, and after a move has brought in topics,
