@@ -5,6 +5,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.Replica;
@@ -13,6 +15,7 @@ import io.meridian.engine.index.IndexCatalog;
 import io.meridian.engine.index.IndexDefinition;
 import io.meridian.engine.index.IndexHost;
 import io.meridian.engine.index.IndexRequest;
+import io.meridian.engine.query.DeferredRead;
 import io.meridian.index.files.IndexCopies;
 import io.meridian.index.files.IndexingMemory;
 import io.meridian.index.search.QueryBudget;
@@ -108,6 +111,13 @@ public final class Indexes implements IndexHost {
         }
     }
 
+    @Override
+    public Reply finish(int database, DeferredRead.Frozen rest) {
+        try (Reservation memory = node.budget().reserve(Use.QUERIES, database)) {
+            return rest.finish(memory::charge);
+        }
+    }
+
     private Answer exactly(FrozenSearch search, int database) {
         try (QueryBudget budget = node.startQuery(database)) {
             return new Answer(search.run(FrozenSearch.Graph.NONE, budget::checkDeadline, budget::charge), 0);
@@ -146,12 +156,12 @@ public final class Indexes implements IndexHost {
 
     /** Makes room for one more among some indexes, by closing those that were queried longest ago. */
     private void closeIdle(Predicate<IndexId> among, int max, Function<IndexId, OpenIndex.End> end) {
-        record Use(IndexId id, OpenIndex index, long nanos) {}
+        record LastUse(IndexId id, OpenIndex index, long nanos) {}
         open.entrySet().stream()
                 .filter(entry -> among.test(entry.getKey()))
-                .map(entry -> new Use(
+                .map(entry -> new LastUse(
                         entry.getKey(), entry.getValue(), entry.getValue().usedNanos()))
-                .sorted(Comparator.comparingLong(Use::nanos).reversed())
+                .sorted(Comparator.comparingLong(LastUse::nanos).reversed())
                 .skip(max - 1L)
                 .forEach(idle -> idle.index.closeSoon(end.apply(idle.id)));
     }

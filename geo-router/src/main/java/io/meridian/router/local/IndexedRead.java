@@ -81,7 +81,7 @@ final class IndexedRead implements LocalRead.Completion {
     private void resume(DeferredRead rest, Replica.ReadPosition shown) {
         if (rest instanceof DeferredRead.Frozen frozen) {
             queue(
-                    () -> new IndexHost.Answer(frozen.finish(), 0),
+                    () -> new IndexHost.Answer(read.longReads().indexes().finish(read.database(), frozen), 0),
                     (answer, nanos) -> completion.done(answer.reply(), shown, nanos));
         } else {
             IndexRequest asked = (IndexRequest) rest;

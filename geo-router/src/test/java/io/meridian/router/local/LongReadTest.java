@@ -61,7 +61,7 @@ class LongReadTest {
                 1,
                 KeySpec.NONE,
                 "1.0.0",
-                _ -> keys -> keys.defer((DeferredRead.Frozen) () -> {
+                _ -> keys -> keys.defer((DeferredRead.Frozen) _ -> {
                     looked.incrementAndGet();
                     return awaitOthers();
                 })));

@@ -3,10 +3,11 @@ package io.meridian.engine.index;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.query.DeferredRead;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A node's indexes, as its router sees them. Thread-safe; no method blocks. */
+/** A node's indexes, as its router sees them. Thread-safe; only {@link #finish} takes time. */
 public interface IndexHost {
     /** Refuses every query. */
     IndexHost NONE =
@@ -26,6 +27,11 @@ public interface IndexHost {
      * @param ready receives, once and on any thread, a search that may take long and needs no lock
      */
     void prepare(Replica replica, IndexRequest request, Consumer<Supplier<Answer>> ready);
+
+    /** Runs the rest of a query that needs no index, within the node's memory for queries. It may take long. */
+    default Reply finish(int database, DeferredRead.Frozen rest) {
+        return rest.finish(_ -> {});
+    }
 
     /** Whether a database's writes should wait, because one of its indexes has a large backlog. */
     default boolean isBehind(int database) {

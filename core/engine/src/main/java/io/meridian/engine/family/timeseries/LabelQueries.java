@@ -174,8 +174,8 @@ public final class LabelQueries {
             @Override
             void add(Bytes key, SeriesValue series, Reply.Array samples) {
                 if (!excludesEmpty || !samples.items().isEmpty()) {
-                    limit.addString(key);
-                    Reply names = Labels.reply(shown.of(series.settings.labels().toMap(), limit));
+                    limit().addString(key);
+                    Reply names = Labels.reply(shown.of(series.settings.labels().toMap(), limit()));
                     rows.add(key, List.of(names, samples), List.of(names, aggregators, samples));
                 }
             }

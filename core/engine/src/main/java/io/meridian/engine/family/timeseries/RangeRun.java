@@ -5,10 +5,12 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.query.DeferredRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a range query over the series that a command selects. It collects frozen series first, so that it refuses
@@ -19,7 +21,7 @@ final class RangeRun {
     private static final long LOCKED_VISITS_MAX = 10_000;
 
     /** Once the collected series take this much heap, they are read at once, under the lock. */
-    private static final long COLLECTED_BYTES_MAX = 8L << 20;
+    private static final long COLLECTED_BYTES_MAX = 16L << 20;
 
     private static final int SERIES_BYTES = 256;
 
@@ -32,6 +34,8 @@ final class RangeRun {
 
     /** Turns the rows of the series into a reply. */
     interface Output {
+        ReplyLimit limit();
+
         /** Announces rows of a series before it is added. Throws if all announced rows are too many. */
         void expect(SeriesValue series, long rows);
 
@@ -63,7 +67,7 @@ final class RangeRun {
         boolean isShared = keys.stored().resident(key) != null;
         collectedBytes += SERIES_BYTES + (isShared ? series.duplicateBytes() : series.memoryBytes());
         if (collectedBytes > COLLECTED_BYTES_MAX && collected.size() > 1) {
-            addCollected(keys::chargeWork);
+            addCollected(keys::chargeWork, keys.pause());
         }
     }
 
@@ -71,14 +75,21 @@ final class RangeRun {
         if (collected.isEmpty()) {
             return output.reply();
         }
-        return keys.defer((DeferredRead.Frozen) () -> {
-            addCollected(_ -> {});
+        return keys.defer((DeferredRead.Frozen) memory -> {
+            memory.accept(collectedBytes);
+            output.limit().chargeTo(memory);
+            addCollected(_ -> {}, null);
             return output.reply();
         });
     }
 
-    private void addCollected(LongConsumer work) {
-        collected.forEach(one -> output.add(one.key, one.series, work));
+    private void addCollected(LongConsumer work, @Nullable LockPause pause) {
+        for (Selected one : collected) {
+            output.add(one.key, one.series, work);
+            if (pause != null) {
+                pause.letWritesPass();
+            }
+        }
         collected.clear();
         collectedBytes = 0;
     }

@@ -19,6 +19,9 @@ import java.util.function.LongConsumer;
 final class SeriesGroups implements RangeRun.Output {
     private static final Summary.Span NO_SPAN = new Summary.Span(0, 0, null, null);
 
+    /** The summary of a row, in its tree. */
+    private static final int ROW_BYTES = 176;
+
     /** Merging a row looks it up in a tree. */
     private static final int ROW_WORK_UNITS = 4;
 
@@ -53,6 +56,11 @@ final class SeriesGroups implements RangeRun.Output {
     }
 
     @Override
+    public ReplyLimit limit() {
+        return limit;
+    }
+
+    @Override
     public void expect(SeriesValue series, long rows) {
         if (rows > 0 && series.settings.labels().toMap().containsKey(label)) {
             Reply.checkItems(2 * rows);
@@ -76,6 +84,7 @@ final class SeriesGroups implements RangeRun.Output {
             checkMerged(++merged);
             Summary row = group.rows.computeIfAbsent(time, _ -> {
                 limit.addItems(2);
+                limit.addWorkingBytes(ROW_BYTES);
                 return new Summary();
             });
             row.add(time, values[0]);

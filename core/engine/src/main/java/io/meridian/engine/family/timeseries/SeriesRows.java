@@ -7,13 +7,18 @@ import java.util.function.LongConsumer;
 
 /** The output of a range query without GROUPBY: the rows of each series on their own. */
 abstract class SeriesRows implements RangeRun.Output {
-    final ReplyLimit limit = new ReplyLimit();
+    private final ReplyLimit limit = new ReplyLimit();
 
     private final RangeQuery query;
     private long expectedItems;
 
     SeriesRows(RangeQuery query) {
         this.query = query;
+    }
+
+    @Override
+    public final ReplyLimit limit() {
+        return limit;
     }
 
     @Override

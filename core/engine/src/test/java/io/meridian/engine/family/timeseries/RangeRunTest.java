@@ -12,6 +12,7 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.query.DeferredRead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,7 +76,10 @@ class RangeRunTest {
         cli.given("TS.ADD a 5000 9", "TS.ADD c 5000 9", "TS.ALTER c LABELS kind y");
 
         assertThat(keys.workUnits()).isLessThan(100);
-        assertThat(((DeferredRead.Frozen) deferred.getFirst()).finish()).isEqualTo(expected);
+        LongAdder charged = new LongAdder();
+        assertThat(((DeferredRead.Frozen) deferred.getFirst()).finish(charged::add))
+                .isEqualTo(expected);
+        assertThat(charged.sum()).isGreaterThan(13_000 * 100);
     }
 
     @Test
