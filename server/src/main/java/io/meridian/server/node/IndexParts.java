@@ -51,6 +51,7 @@ final class IndexParts implements AutoCloseable {
             NodeClock clock,
             Optional<EmbeddingModel> embeddingModel,
             Collection<Replica> replicas,
+            NodeBudget budget,
             LongPredicate hasDiskSpace,
             Supplier<NodeRequests> otherNodes,
             Components components) {
@@ -66,7 +67,7 @@ final class IndexParts implements AutoCloseable {
                 new OtherNodes(otherNodes),
                 clock::nanos,
                 clock::wallMillis,
-                NodeBudget.ofHeap(Runtime.getRuntime().maxMemory()),
+                budget,
                 hasDiskSpace,
                 QUOTA_BYTES_MIN,
                 config.timeouts().request()));

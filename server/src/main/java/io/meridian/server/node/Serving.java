@@ -136,6 +136,7 @@ public final class Serving implements AutoCloseable {
                     clock,
                     embeddings.searchModel(),
                     replicas.byGroup().values(),
+                    budget,
                     bytes -> store.hasDiskSpaceFor(bytes + IndexParts.SPARE_DISK_BYTES),
                     otherNodes::join,
                     components);
