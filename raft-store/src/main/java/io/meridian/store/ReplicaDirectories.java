@@ -15,6 +15,7 @@ import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWriter;
 import io.meridian.store.lost.SetAsideFolder;
 import io.meridian.store.membership.ClosedReplicas;
+import io.meridian.store.membership.ReplicaRebuild;
 import io.meridian.store.membership.RestoredGroups;
 import io.meridian.store.snapshot.RetainedSnapshots;
 import java.io.IOException;
@@ -60,10 +61,11 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         for (SetAsideFolder old : SetAsideFolder.allIn(store)) {
             folders.add(ReplicaFolder.segmentsIn(old.path().resolve("replica")));
         }
-        Path groups = store.resolve("groups");
-        if (Files.isDirectory(groups)) {
-            try (Stream<Path> replicas = Files.list(groups)) {
-                replicas.map(ReplicaFolder::segmentsIn).forEach(folders::add);
+        for (Path groups : List.of(store.resolve("groups"), ReplicaRebuild.damagedIn(store))) {
+            if (Files.isDirectory(groups)) {
+                try (Stream<Path> replicas = Files.list(groups)) {
+                    replicas.map(ReplicaFolder::segmentsIn).forEach(folders::add);
+                }
             }
         }
         folders.add(store.resolve("salvage"));
@@ -82,7 +84,13 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         if (!membership.initialVoters().contains(options.node())) {
             folder.markLearner();
         }
+        folder.repairFiles();
+        rebuildOf(membership).resume(folder);
         return folder;
+    }
+
+    ReplicaRebuild rebuildOf(Membership membership) {
+        return new ReplicaRebuild(options.directory(), options.node(), membership);
     }
 
     /** Moves a closed replica's files aside, and saves the writes in them that the group's epoch lacks. */
@@ -155,6 +163,7 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
      * @param stalenessMillis the replica's, when it was closed
      */
     void release(Membership membership, boolean isInDoubt, long stalenessMillis) {
+        rebuildOf(membership).keep("it is damaged, and was removed from this node before it was rebuilt");
         if (!Files.exists(of(membership))) {
             checkEarlierFolders(membership);
             return;
@@ -199,8 +208,12 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
     String remedy(Membership membership) {
         Path directory = of(membership);
         // A group with fewer than three voters cannot spare one.
-        String orElse = membership.voters().size() < 3
+        String orFailOver = membership.nodes().size() == 1
                 ? ""
+                : "move the directory away, start the node, and continue from another replica with 'bin/meridian admin"
+                        + " failover --group " + membership.group() + " --to REGION'; or ";
+        String orElse = membership.voters().size() < 3
+                ? ". If that is lost, " + orFailOver + "restore a backup with 'bin/meridian admin restore'"
                 : ". If that is lost, remove the directory, start the node again, and readmit it as a "
                         + "new voter: 'bin/meridian admin replace-node " + options.node() + "'";
         return membership.voters().contains(options.node())

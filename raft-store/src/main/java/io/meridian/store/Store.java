@@ -16,6 +16,7 @@ import io.meridian.store.common.StoreOptions;
 import io.meridian.store.disk.DiskMonitor;
 import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.eviction.PeerMemory;
+import io.meridian.store.files.DamagedFileException;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.FeatureLevelFile;
 import io.meridian.store.files.FileErrors;
@@ -25,6 +26,7 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
 import io.meridian.store.membership.KeptVoters;
 import io.meridian.store.membership.Replacement;
+import io.meridian.store.membership.ReplicaRebuild;
 import io.meridian.store.memory.FairShares;
 import io.meridian.store.memory.HeapSpace;
 import io.meridian.store.memory.MemoryBudget;
@@ -34,6 +36,7 @@ import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PollChannels;
 import io.meridian.store.raft.RaftSettings;
+import io.meridian.store.raft.ReplicaCheck;
 import io.meridian.store.raft.RestoredReplica;
 import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.segment.repair.NodeRepair;
@@ -53,6 +56,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -97,6 +101,8 @@ public final class Store implements AutoCloseable {
     private final PeerChannels channels;
     private final Map<String, Replica> replicas = new ConcurrentHashMap<>();
     private final Map<String, ReplicaFolder> folders = new ConcurrentHashMap<>();
+    // The groups whose stopped replicas have been checked for damage.
+    private final Set<String> checkedGroups = ConcurrentHashMap.newKeySet();
     private final MemoryBudget memory;
     private final WalkBudget walkMemory = new WalkBudget(this::memoryBytes);
     private final MemoryPauses pauses;
@@ -238,7 +244,8 @@ public final class Store implements AutoCloseable {
 
     /** Ensures that the directory is always used by the same node. */
     private static void claim(StoreOptions options) throws StoreException, IOException {
-        IdentityFile file = new IdentityFile(options.directory(), "node");
+        IdentityFile file = IdentityFile.withSpare(options.directory(), "node");
+        file.repair();
         if (file.exists()) {
             Map<String, String> identity = file.read();
             file.require(identity, "cluster", options.cluster());
@@ -281,7 +288,7 @@ public final class Store implements AutoCloseable {
             throw new StoreException("group " + membership.group() + " has been started already");
         }
         try {
-            Replica replica = open(membership, preferredLeader);
+            Replica replica = openOrRebuild(membership, preferredLeader);
             replicas.put(membership.group(), replica);
             return replica;
         } catch (VoterMismatchException changed) {
@@ -290,6 +297,71 @@ public final class Store implements AutoCloseable {
         } catch (StoreException refused) {
             folders.remove(membership.group());
             throw new StoreException(refused.getMessage() + directories.remedy(membership), refused);
+        }
+    }
+
+    private Replica openOrRebuild(Membership membership, Optional<String> preferredLeader) throws StoreException {
+        try {
+            return open(membership, preferredLeader);
+        } catch (VoterMismatchException changed) {
+            throw changed;
+        } catch (StoreException refused) {
+            folders.remove(membership.group());
+            Path directory = directories.of(membership);
+            DamagedFileException damage = ReplicaCheck.damageIn(directory).orElseThrow(() -> refused);
+            if (directories.rebuildOf(membership).begin(directory, damage)) {
+                return open(membership, preferredLeader);
+            }
+            String reason = String.valueOf(refused.getMessage());
+            throw reason.contains(damage.file().toString())
+                    ? refused
+                    : new StoreException(reason + " (" + damage.getMessage() + ")", refused);
+        }
+    }
+
+    /**
+     * Advances the rebuilds of damaged replicas. Call it about once a second; it blocks on the disk and on peers.
+     *
+     * @return whether a replica has stopped with damage, and will be rebuilt once the store is reopened
+     */
+    public boolean repairDamage() {
+        boolean mustReopen = false;
+        for (Replica replica : replicas.values()) {
+            ReplicaFolder folder = folders.get(replica.group());
+            if (folder == null) {
+                continue;
+            }
+            ReplicaRebuild rebuild = directories.rebuildOf(replica.membership());
+            if (replica.hasFailed()) {
+                mustReopen |= checkedGroups.add(replica.group())
+                        && rebuild.isPossible()
+                        && ReplicaCheck.damageIn(folder.directory()).isPresent();
+            } else if (folder.isRebuilding() && replica.members().isLockedOut()) {
+                Replacement progress =
+                        new ReplaceCall(transport.self(), channels, replica).replace(options.node(), false);
+                LOG.info("replacing this node's damaged voter: {}", progress);
+            } else if (folder.isRebuilding() && hasCaughtUp(replica)) {
+                rebuild.finish(folder, replica.incarnation());
+            }
+        }
+        return mustReopen;
+    }
+
+    /** Whether a replica has its role in the group, and all of the group's data. */
+    private boolean hasCaughtUp(Replica replica) {
+        boolean shouldVote = replica.membership().voters().contains(options.node());
+        return replica.isServing()
+                && (!shouldVote || replica.members().report(false).getVotes())
+                && hasAllSegments(replica)
+                && replica.sleep().repair().damagedCount() == 0;
+    }
+
+    private static boolean hasAllSegments(Replica replica) {
+        try {
+            return replica.segments().folder().missing().filter(List::isEmpty).isPresent();
+        } catch (IOException failed) {
+            LOG.warn("group {}: its segments cannot be listed: {}", replica.group(), failed.toString());
+            return false;
         }
     }
 

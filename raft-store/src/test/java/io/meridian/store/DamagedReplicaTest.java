@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.snapshot.SnapshotInbox;
 import io.meridian.testkit.Await;
@@ -17,7 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A replica with damaged files stays out of its group, gives advice and deletes nothing; the others continue. */
+/** A replica with damaged files is rebuilt if its group can do without it; otherwise it is refused, unchanged. */
 @Tag("long")
 final class DamagedReplicaTest {
     private static final String DESCRIPTION = "__raft_snapshot_meta";
@@ -36,28 +37,84 @@ final class DamagedReplicaTest {
     Path directory;
 
     @Test
-    void aVoterWithADamagedVoteIsRefusedAndTheOthersContinue() throws Exception {
+    void aVoterWithADamagedVoteReturnsAsANewMember() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
-            TestClient client = new TestClient();
-            client.run(cluster, "SET k v");
+            new TestClient().run(cluster, "SET k v");
             cluster.awaitEqualDigests();
             cluster.stop("b");
             damage(cluster.groupDirectoryOf("b").resolve("meta").resolve("vote"));
 
-            assertThatThrownBy(() -> cluster.start("b"))
-                    .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("the record of its vote is unusable")
-                    .hasMessageContaining("is damaged")
-                    .hasMessageContaining("this node votes in group here/0");
-            assertThat(client.run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("v"));
+            cluster.start("b");
+
+            assertThat(ReplicaFolder.inspect(cluster.groupDirectoryOf("b")).directoryId())
+                    .isNotZero();
+            // The rebuild outlasts a restart.
+            cluster.stop("b");
+            cluster.start("b");
+            awaitRebuilt(cluster, "b");
+            cluster.stop("a");
+            assertThat(new TestClient().run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("v"));
+        }
+    }
+
+    /** Only the stopped voter has the write for certain, so the other two must not elect a leader. */
+    @Test
+    void aRebuiltVoterDoesNotCountBeforeAMajorityOfTheOthersAdmitsIt() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            cluster.awaitEqualDigests();
+            cluster.stop("c");
+            new TestClient().run(cluster, "SET k v");
+            cluster.stop("a");
+            cluster.stop("b");
+            damage(cluster.groupDirectoryOf("b").resolve("log").resolve("segments"));
+
+            cluster.start("b");
+            cluster.start("c");
+
+            assertThat(Await.holdsWithin(Duration.ofSeconds(3), () -> {
+                        var _ = cluster.running("b").store().repairDamage();
+                        return cluster.replicas().stream().anyMatch(Replica::isLeader);
+                    }))
+                    .isFalse();
+            assertThat(cluster.replica("b").degradation().orElseThrow()).contains("set its damaged replica aside");
+            cluster.start("a");
+            awaitRebuilt(cluster, "b");
+            assertThat(TestClient.read(cluster.replica("b"), "GET k")).isEqualTo(Reply.Bulk.of("v"));
         }
     }
 
     @Test
-    void aVoterWithDamagedSnapshotMetadataIsRefusedAndTheOthersContinue() throws Exception {
-        try (StoreCluster cluster = StoreCluster.started(directory)) {
-            TestClient client = new TestClient();
-            client.run(cluster, "SET k v");
+    void votersThatAreAllDamagedBootstrapNoEmptyGroupAndDeleteNothing() throws Exception {
+        List<String> voters = List.of("a", "b", "c");
+        try (StoreCluster cluster = new StoreCluster(directory, voters, List.of())) {
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
+            voters.forEach(cluster::stop);
+            for (String node : voters) {
+                damage(cluster.groupDirectoryOf(node).resolve("meta").resolve("vote"));
+                cluster.start(node);
+            }
+
+            assertThat(Await.holdsWithin(
+                            Duration.ofSeconds(3),
+                            () -> voters.stream()
+                                    .anyMatch(node ->
+                                            cluster.running(node).store().repairDamage()
+                                                    || cluster.replica(node).isServing())))
+                    .isFalse();
+            for (String node : voters) {
+                assertThat(find(cluster.directoryOf(node).resolve("damaged"), "segments"))
+                        .exists();
+            }
+        }
+    }
+
+    @Test
+    void oneOfTwoVotersWithDamagedSnapshotMetadataIsRefused() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b"), List.of())) {
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k v");
             cluster.awaitEqualDigests();
             awaitSnapshot(cluster.replica("b"));
             cluster.stop("b");
@@ -66,37 +123,50 @@ final class DamagedReplicaTest {
 
             assertThatThrownBy(() -> cluster.start("b"))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("the metadata of the snapshot in " + description.getParent())
-                    .hasMessageContaining("this node votes in group here/0");
+                    .hasMessageContainingAll(description + " is damaged", "admin failover --group here/0");
             assertThat(Files.readAllBytes(description)).isEqualTo(damaged);
             assertThat(description.resolveSibling("keyspace")).exists();
-            assertThat(client.run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("v"));
         }
     }
 
     @Test
-    void aDamagedLearnerIsRefusedAndCopiedAgainOnceItsFilesAreRemoved() throws Exception {
+    void aFileOfANewerVersionIsNoReasonForARebuild() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            cluster.awaitEqualDigests();
+            cluster.stop("b");
+            Files.writeString(cluster.groupDirectoryOf("b").resolve("meta").resolve("vote"), "format=3\n");
+
+            assertThatThrownBy(() -> cluster.start("b")).hasMessageContaining("has format 3");
+            assertThat(cluster.directoryOf("b").resolve("damaged")).doesNotExist();
+        }
+    }
+
+    @Test
+    void aDamagedLearnerIsCopiedAgain() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
             client.run(cluster, "SET k v");
             cluster.awaitEqualDigests();
             awaitSnapshot(cluster.replica("far"));
             cluster.stop("far");
-            Path group = cluster.groupDirectoryOf("far");
-            damage(find(group, DESCRIPTION));
+            damage(find(cluster.groupDirectoryOf("far"), DESCRIPTION));
 
-            assertThatThrownBy(() -> cluster.start("far"))
-                    .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("remove " + group + " and start the node again")
-                    .hasMessageContaining("it is only a learner of group here/0");
-            deleteAll(group);
             Replica again = cluster.start("far").replica();
 
-            Await.until("it serves", again::isServing);
+            awaitRebuilt(cluster, "far");
             assertThat(TestClient.read(again, "GET k")).isEqualTo(Reply.Bulk.of("v"));
             client.run(cluster, "SET k w");
             cluster.awaitEqualDigests();
         }
+    }
+
+    private static void awaitRebuilt(StoreCluster cluster, String node) {
+        Path damaged = cluster.directoryOf(node).resolve("damaged");
+        assertThat(damaged).isNotEmptyDirectory();
+        Await.until("the damaged replica is deleted", () -> {
+            assertThat(cluster.running(node).store().repairDamage()).isFalse();
+            return !Files.exists(damaged.resolve(cluster.groupDirectoryOf(node).getFileName()));
+        });
     }
 
     /** It cannot send the snapshot to a lagging replica; another leader can. */
@@ -114,11 +184,13 @@ final class DamagedReplicaTest {
                 }
             }
             Replica leader = cluster.leader();
+            Store store = cluster.running(cluster.leaderName()).store();
             damage(find(cluster.groupDirectoryOf(cluster.leaderName()), DESCRIPTION));
 
             Replica far = cluster.start("far").replica();
 
             Await.until("it has stopped", () -> leader.status().problem().isPresent());
+            assertThat(store.repairDamage()).as("it asks to be reopened").isTrue();
             Await.until("the learner is served by another leader", far::isServing);
             assertThat(far.counters().snapshotsLoaded()).isEqualTo(1);
             assertThat(TestClient.read(far, "GET k")).isEqualTo(Reply.Bulk.of("1"));
@@ -186,14 +258,6 @@ final class DamagedReplicaTest {
     private static Path find(Path under, String name) throws IOException {
         try (Stream<Path> files = Files.walk(under)) {
             return files.filter(file -> file.endsWith(name)).findFirst().orElseThrow();
-        }
-    }
-
-    private static void deleteAll(Path path) throws IOException {
-        try (Stream<Path> files = Files.walk(path)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

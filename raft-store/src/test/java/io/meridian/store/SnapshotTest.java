@@ -2,7 +2,6 @@
 package io.meridian.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -15,7 +14,6 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.notify.Effects;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.common.StoreTuning;
-import io.meridian.store.files.StoreException;
 import io.meridian.store.raft.Applier;
 import io.meridian.testkit.Await;
 import java.io.IOException;
@@ -364,7 +362,7 @@ public final class SnapshotTest {
     }
 
     @Test
-    void aReplicaWithACorruptSnapshotDoesNotStartAndSaysWhy() throws Exception {
+    void aLearnerWithACorruptSnapshotIsCopiedAgain() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
             fill(client, cluster, 100, 1_000);
@@ -377,11 +375,9 @@ public final class SnapshotTest {
                 channel.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), channel.size() / 2);
             }
 
-            assertThatThrownBy(() -> cluster.start("far"))
-                    .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("does not start")
-                    .hasMessageContaining("snapshot");
-            assertThat(client.run(cluster, "GET k1").replies()).hasSize(1);
+            cluster.start("far");
+
+            cluster.awaitEqualDigests();
         }
     }
 

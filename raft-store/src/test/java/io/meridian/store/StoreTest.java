@@ -9,6 +9,7 @@ import io.meridian.engine.Reply;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.files.VoteFile;
 import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class StoreTest {
     void aDirectoryOfANewerFormatIsRefused() throws Exception {
         try (StoreCluster cluster = single()) {
             Path file = cluster.directoryOf("a").resolve("node");
-            Files.writeString(file, Files.readString(file).replace("format=2", "format=3"));
+            Files.writeString(file, "format=3\nsomething=new\n");
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(StoreException.class)
@@ -80,13 +81,20 @@ final class StoreTest {
     }
 
     @Test
-    void aReplicaWithoutItsVoteIsRefused() throws Exception {
+    void aSoleVoterWithoutItsVoteContinuesInALaterTerm() throws Exception {
         try (StoreCluster cluster = single()) {
+            // Far beyond the clock, which otherwise decides a sole voter's term.
+            VoteFile.write(cluster.groupDirectoryOf("a").resolve("meta"), 1L << 60);
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k later");
+            long term = cluster.leader().members().term();
+            cluster.stop("a");
             deleteAll(cluster.groupDirectoryOf("a").resolve("meta"));
 
-            assertThatThrownBy(() -> cluster.start("a"))
-                    .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("record of its vote");
+            cluster.startAll();
+
+            assertThat(cluster.leader().members().term()).isGreaterThan(term);
+            assertThat(new TestClient().run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("later"));
         }
     }
 
@@ -94,6 +102,7 @@ final class StoreTest {
     void filesOfAReplicaWithoutItsIdentityAreRefused() throws Exception {
         try (StoreCluster cluster = single()) {
             Files.delete(cluster.groupDirectoryOf("a").resolve("replica"));
+            Files.delete(cluster.groupDirectoryOf("a").resolve("replica.spare"));
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(StoreException.class)

@@ -208,7 +208,7 @@ final class DirectoryUpgradeIT {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() ->
                         LocalCluster.start(TWO_REGIONS, folder, List.of("us-1")).close())
-                .withMessageContainingAll("vote cannot be read", "Nothing was changed");
+                .withMessageContainingAll("vote is damaged: it is missing", "Nothing was changed");
 
         assertThat(contents(folder)).isEqualTo(before);
     }

@@ -26,7 +26,8 @@ public final class FeatureLevelFile {
 
     /** Opens the file; throws if the groups are at a level that this version does not know. */
     public static FeatureLevelFile open(Path directory, FeatureLevels known) throws StoreException {
-        IdentityFile file = new IdentityFile(directory, LEVEL);
+        IdentityFile file = IdentityFile.withSpare(directory, LEVEL);
+        file.repair();
         if (!file.exists()) {
             return new FeatureLevelFile(file, known, FeatureLevels.BASE);
         }

@@ -5,15 +5,21 @@ import io.meridian.store.log.Folders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A small, critical file, such as a directory's identity: {@code name=value} lines and a checksum, replaced atomically
@@ -23,33 +29,96 @@ public final class IdentityFile {
     /** The version of the directory layout. A directory of another version is refused. */
     public static final int FORMAT = 2;
 
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityFile.class);
     private static final String FORMAT_START = "format=";
     private static final String CHECKSUM = "crc32c=";
+    private static final String SPARE = ".spare";
 
     private final Path directory;
     private final Path path;
+    private final @Nullable IdentityFile spare;
 
     public IdentityFile(Path directory, String name) {
+        this(directory, name, null);
+    }
+
+    private IdentityFile(Path directory, String name, @Nullable IdentityFile spare) {
         this.directory = directory;
         this.path = directory.resolve(name);
+        this.spare = spare;
+    }
+
+    /**
+     * A file that changes rarely and has a second copy, which is read if the first is missing or damaged. The copy is
+     * written last, so it lacks only a change whose write has not returned. Its owner calls {@link #repair} at every
+     * start, before it acts on such a change.
+     */
+    public static IdentityFile withSpare(Path directory, String name) {
+        return new IdentityFile(directory, name, new IdentityFile(directory, name + SPARE));
     }
 
     public boolean exists() {
-        return Files.exists(path);
+        return Files.exists(path) || (spare != null && spare.exists());
     }
 
-    /** Reads the values; throws on an unknown format or damaged content. */
+    /** Reads the values; throws on an unknown format, and {@link DamagedFileException} if no copy is intact. */
     public Map<String, String> read() throws StoreException {
+        try {
+            return readFirst();
+        } catch (DamagedFileException damaged) {
+            return Optional.ofNullable(spare)
+                    .flatMap(IdentityFile::readIfIntact)
+                    .orElseThrow(() -> damaged);
+        }
+    }
+
+    private Optional<Map<String, String>> readIfIntact() {
+        try {
+            return Optional.of(readFirst());
+        } catch (StoreException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Makes both copies intact and equal, if either is intact. A full disk must not keep a node from starting. */
+    public void repair() {
+        if (spare == null || !exists()) {
+            return;
+        }
+        try {
+            Optional<Map<String, String>> values = Optional.of(read());
+            if (readIfIntact().isEmpty()) {
+                writeFirst(values.get());
+                LOG.warn("{} was missing or damaged, and is restored from {}: check the disk", path, spare.path);
+            } else if (!spare.readIfIntact().equals(values)) {
+                // An outdated copy must not stay if the new one cannot be written.
+                Files.deleteIfExists(spare.path);
+                spare.writeFirst(values.get());
+            }
+        } catch (IOException | StoreException failed) {
+            LOG.warn("{} has no second copy: {}", path, failed.getMessage());
+        }
+    }
+
+    private Map<String, String> readFirst() throws StoreException {
         String text;
         try {
             text = Files.readString(path);
+        } catch (NoSuchFileException _) {
+            throw DamagedFileException.missing(path);
+        } catch (CharacterCodingException _) {
+            throw new DamagedFileException(path, "it is not text");
         } catch (IOException unreadable) {
             throw new StoreException(path + " cannot be read: " + FileErrors.text(unreadable), unreadable);
         }
-        requireFormat(text);
         int end = text.lastIndexOf(CHECKSUM);
-        if (end < 0 || !text.substring(end).equals(checksumLine(text.substring(0, end)))) {
-            throw new StoreException(path + " is damaged: its checksum does not match its content");
+        boolean isIntact = end >= 0 && text.substring(end).equals(checksumLine(text.substring(0, end)));
+        // Another format may have no such checksum. With a wrong one, the number of the format means nothing.
+        if (isIntact || end < 0) {
+            requireFormat(text);
+        }
+        if (!isIntact) {
+            throw new DamagedFileException(path, "its checksum does not match its content");
         }
         Map<String, String> values = new LinkedHashMap<>();
         text.substring(0, end).lines().skip(1).forEach(line -> {
@@ -64,8 +133,8 @@ public final class IdentityFile {
         int format;
         try {
             format = Integer.parseInt(first.startsWith(FORMAT_START) ? first.substring(FORMAT_START.length()) : "");
-        } catch (NumberFormatException noNumber) {
-            throw new StoreException(path + " is damaged: it does not state its format", noNumber);
+        } catch (NumberFormatException _) {
+            throw new DamagedFileException(path, "it does not state its format");
         }
         if (format != FORMAT) {
             throw new StoreException(path + " has format " + format + ", this version knows " + FORMAT
@@ -99,6 +168,13 @@ public final class IdentityFile {
     }
 
     public void write(Map<String, String> values) throws IOException {
+        writeFirst(values);
+        if (spare != null) {
+            spare.writeFirst(values);
+        }
+    }
+
+    private void writeFirst(Map<String, String> values) throws IOException {
         StringBuilder text = new StringBuilder(FORMAT_START + FORMAT + "\n");
         values.forEach(
                 (name, value) -> text.append(name).append('=').append(value).append('\n'));

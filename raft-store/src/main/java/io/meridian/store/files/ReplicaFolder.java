@@ -19,6 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of one replica: {@code log}, {@code meta}, {@code snapshot}, and {@code replica}, which identifies their
@@ -56,6 +58,7 @@ public final class ReplicaFolder {
     private static final String INDEX = "index";
     private static final String INCARNATION = "incarnation";
     private static final String SNAPSHOT_PREFIX = "snapshot_";
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaFolder.class);
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path directory;
@@ -73,6 +76,7 @@ public final class ReplicaFolder {
     private volatile Map<String, String> identity;
     private final Map<String, String> peers;
     private boolean isLearner;
+    private volatile boolean isRebuilding;
     // Cached from the identity, because every client read needs it.
     private volatile long epoch;
 
@@ -83,9 +87,9 @@ public final class ReplicaFolder {
         this.identity = identity;
         this.epoch = Long.parseLong(identity.getOrDefault(EPOCH, "0"));
         this.voters = voters;
-        this.peersFile = new IdentityFile(directory, "peers");
+        this.peersFile = IdentityFile.withSpare(directory, "peers");
         this.commitIndexFile = new IdentityFile(directory, "floor");
-        boolean hasCommitIndex = commitIndexFile.exists();
+        boolean hasCommitIndex = isUsable(commitIndexFile);
         this.commitIndexWhenOpened = hasCommitIndex ? commitIndexFile.readNumber(INDEX) : 0;
         // Earlier versions did not write the incarnation.
         this.incarnationWhenOpened = hasCommitIndex && commitIndexFile.read().containsKey(INCARNATION)
@@ -94,6 +98,43 @@ public final class ReplicaFolder {
         this.persistedCommitIndex = commitIndexWhenOpened;
         this.initialState = new RestoredState(directory).initialState();
         this.peers = new TreeMap<>(peersFile.exists() ? peersFile.read() : Map.of());
+    }
+
+    /** The commit index only helps to find other damage, and the replica writes it again within seconds. */
+    private static boolean isUsable(IdentityFile commitIndexFile) throws StoreException {
+        try {
+            return commitIndexFile.exists() && !commitIndexFile.read().isEmpty();
+        } catch (DamagedFileException damaged) {
+            LOG.warn("{}; it will be written again", damaged.getMessage());
+            return false;
+        }
+    }
+
+    /** The file that identifies the owner of a replica's directory. */
+    public static IdentityFile identityIn(Path directory) {
+        return IdentityFile.withSpare(directory, REPLICA);
+    }
+
+    /**
+     * Reads an existing directory, whoever owns it, and changes nothing.
+     *
+     * @throws DamagedFileException if both copies of its identity or of its peers are damaged
+     */
+    public static ReplicaFolder inspect(Path directory) throws StoreException {
+        IdentityFile file = identityIn(directory);
+        Map<String, String> identity = file.read();
+        return new ReplicaFolder(directory, file, identity, identity.getOrDefault(VOTERS, ""));
+    }
+
+    /** Restores the files that have a second copy, or that copy. */
+    public void repairFiles() {
+        file.repair();
+        peersFile.repair();
+    }
+
+    /** Whether the replica has had a log and a vote, which must therefore exist. */
+    public boolean hasStarted() {
+        return identity.containsKey(STARTED);
     }
 
     /**
@@ -105,7 +146,7 @@ public final class ReplicaFolder {
     public static ReplicaFolder open(Path directory, String cluster, String node, String group, List<String> voters)
             throws StoreException {
         String configured = String.join(", ", voters.stream().sorted().toList());
-        IdentityFile file = new IdentityFile(directory, "replica");
+        IdentityFile file = identityIn(directory);
         try {
             Files.createDirectories(directory);
             if (!file.exists()) {
@@ -150,7 +191,7 @@ public final class ReplicaFolder {
     /** Opens another directory if it has an intact replica of the same node, group name, initial voters and epoch. */
     public Optional<ReplicaFolder> openPredecessor(Path other) {
         try {
-            return new IdentityFile(other, REPLICA).exists()
+            return identityIn(other).exists()
                     ? Optional.of(open(
                                     other,
                                     identity.getOrDefault(CLUSTER, ""),
@@ -204,7 +245,7 @@ public final class ReplicaFolder {
      */
     public synchronized String remember(String node, String replica, boolean toRemember) throws IOException {
         // A replica admitted after a disk loss did not witness the bootstrap, and a learner may not have either.
-        boolean isLater = (directoryId() != 0 || isLearner) && identity.containsKey(STARTED);
+        boolean isLater = isRebuilding || ((directoryId() != 0 || isLearner) && hasStarted());
         String before = peers.getOrDefault(node, isLater ? ANOTHER : "");
         String remembered = BootstrapState.remembers(before, replica, toRemember);
         if (!remembered.equals(before)) {
@@ -221,6 +262,15 @@ public final class ReplicaFolder {
      */
     public synchronized void markLearner() {
         isLearner = true;
+    }
+
+    /** Sets whether the replica takes the place of a damaged one, and does not have all of the group's data yet. */
+    public void setRebuilding(boolean whether) {
+        isRebuilding = whether;
+    }
+
+    public boolean isRebuilding() {
+        return isRebuilding;
     }
 
     /** Records that the group's other voters remember this replica, so it may participate from now on. */
@@ -421,7 +471,7 @@ public final class ReplicaFolder {
         return Files.exists(voteFile());
     }
 
-    private Path voteFile() {
+    public Path voteFile() {
         return meta().resolve(VoteFile.NAME);
     }
 }

@@ -79,6 +79,12 @@ public class VoteFile implements RaftMetaStorage {
         }
     }
 
+    /** Replaces the file in a directory with one that has a term and no vote. */
+    public static void write(Path directory, long term) throws IOException {
+        new IdentityFile(Files.createDirectories(directory), NAME)
+                .write(Map.of(TERM, Long.toString(term), CANDIDATE, ""));
+    }
+
     /** The write in progress, if any. */
     public DiskWrite recording() {
         return recording;

@@ -2,6 +2,7 @@
 package io.meridian.store.identity;
 
 import io.meridian.store.files.IdentityFile;
+import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import java.io.File;
 import java.nio.file.Path;
@@ -33,8 +34,7 @@ public final class StoredIncarnations {
                 continue;
             }
             try {
-                String group =
-                        new IdentityFile(replica.toPath(), "replica").read().get("group");
+                String group = ReplicaFolder.identityIn(replica.toPath()).read().get("group");
                 long incarnation = Long.parseLong(commitIndexFile.read().getOrDefault("incarnation", "0"));
                 // The name is longer for a group that was added later, and for a directory that was renamed by hand.
                 if (group != null

@@ -37,7 +37,7 @@ record Manifest(long firstIndex, List<Listed> segments) {
         disk.read(NAME, 0, bytes, bytes.length);
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (bytes.length < HEAD_BYTES || in.getInt() != checksum(in)) {
-            throw new IOException(disk.path(NAME) + " is damaged: its checksum does not match its content");
+            throw new DamagedLogException(disk.path(NAME), "its checksum does not match its content");
         }
         int format = in.getInt();
         if (format != FORMAT) {

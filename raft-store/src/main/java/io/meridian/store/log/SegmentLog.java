@@ -143,6 +143,40 @@ public final class SegmentLog implements Closeable {
         return new SegmentLog(disk, segmentBytes, remover, new Contents(manifest.firstIndex(), List.copyOf(segments)));
     }
 
+    /**
+     * The extent of an intact log.
+     *
+     * @param lastTerm 0 if it is empty
+     * @param lastFile the file that ends it
+     */
+    public record Extent(long firstIndex, long lastIndex, long lastTerm, Path lastFile) {}
+
+    /**
+     * Reads all of the log in a folder, and changes nothing.
+     *
+     * @throws IOException a {@link DamagedLogException} or a NoSuchFileException if a file is at fault
+     */
+    public static Extent verify(Path folder) throws IOException {
+        LogDisk disk = LogFolder.throughPageCache(folder);
+        try {
+            Manifest manifest = Manifest.read(disk);
+            List<LogSegment> segments = new ArrayList<>();
+            for (Manifest.Listed listed : manifest.segments()) {
+                segments.add(SegmentScan.read(disk, listed, manifest.firstIndex(), _ -> {}));
+            }
+            SegmentLog log =
+                    new SegmentLog(disk, SEGMENT_BYTES, Runnable::run, new Contents(manifest.firstIndex(), segments));
+            return new Extent(
+                    log.firstIndex(),
+                    log.lastIndex(),
+                    log.read(log.lastIndex()).map(LogRecord::term).orElse(0L),
+                    folder.resolve(
+                            segments.isEmpty() ? MANIFEST : segments.getLast().name()));
+        } finally {
+            disk.close();
+        }
+    }
+
     /** Whether a file of this name in a log's folder belongs to the log. */
     public static boolean isOwnFile(String name) {
         return name.startsWith(MANIFEST) || name.endsWith(LogSegment.SUFFIX);
@@ -226,8 +260,7 @@ public final class SegmentLog implements Closeable {
             }
             at = start + length;
         }
-        throw new IOException(
-                disk.path(segment.name()) + " is damaged: entry " + index + " differs from what was written");
+        throw new DamagedLogException(disk.path(segment.name()), "entry " + index + " differs from what was written");
     }
 
     /**
@@ -273,6 +306,16 @@ public final class SegmentLog implements Closeable {
     public synchronized void truncateAfter(long index) throws IOException {
         if (index < lastIndex()) {
             trim(firstIndex(), index);
+        }
+    }
+
+    /**
+     * Records where the log ends, so that damage to its last append cannot pass for a torn write when it is opened
+     * again.
+     */
+    public synchronized void seal() throws IOException {
+        if (writer != null) {
+            trim(firstIndex(), lastIndex());
         }
     }
 

@@ -49,8 +49,10 @@ final class SegmentScan {
             isIntact = scan.next(segment.lastIndex() + 1 >= firstIndex, onRaftEntry);
         }
         if (isOpen ? scan.hasLaterAppend() : !isIntact) {
-            throw new IOException(disk.path(segment.name()) + " is damaged: entry " + (segment.lastIndex() + 1)
-                    + ", at byte " + segment.bytes() + ", differs from what was written");
+            throw new DamagedLogException(
+                    disk.path(segment.name()),
+                    "entry " + (segment.lastIndex() + 1) + ", at byte " + segment.bytes()
+                            + ", differs from what was written");
         }
         if (isOpen && scan.hasBrokenEnd()) {
             LOG.warn(

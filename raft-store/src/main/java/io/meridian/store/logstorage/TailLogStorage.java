@@ -118,11 +118,14 @@ public final class TailLogStorage implements LogStorage {
 
     @Override
     public void shutdown() {
+        boolean isIntact = !isClosed;
         isClosed = true;
         SegmentLog open = log;
         if (open != null) {
-            try {
-                open.close();
+            try (open) {
+                if (isIntact) {
+                    open.seal();
+                }
             } catch (IOException failed) {
                 LOG.warn("the log in {} was not closed properly: {}", folder, FileErrors.text(failed));
             }

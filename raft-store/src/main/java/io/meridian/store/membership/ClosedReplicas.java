@@ -2,7 +2,6 @@
 package io.meridian.store.membership;
 
 import io.meridian.store.common.Membership;
-import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
@@ -40,7 +39,8 @@ public record ClosedReplicas(Path store) {
         File[] directories = store.resolve("groups").toFile().listFiles();
         for (File directory : directories == null ? new File[0] : directories) {
             try {
-                Map<String, String> identity = new IdentityFile(directory.toPath(), "replica").read();
+                Map<String, String> identity =
+                        ReplicaFolder.identityIn(directory.toPath()).read();
                 String group = identity.getOrDefault(ReplicaFolder.GROUP, "");
                 long epoch = Long.parseLong(identity.getOrDefault(ReplicaFolder.EPOCH, "0"));
                 String later = Membership.raftNameOf(group + "@");
@@ -64,7 +64,7 @@ public record ClosedReplicas(Path store) {
                     Files.createDirectories(SetAsideFolder.keptIn(store)), group.replace('/', '-') + "-");
             Files.move(directory, kept.resolve("replica"), StandardCopyOption.ATOMIC_MOVE);
             LOG.warn(
-                    "this node should no longer have a replica of group {}. Its files are in {}, not deleted ({}):"
+                    "this node no longer uses a replica of group {}. Its files are in {}, not deleted ({}):"
                             + " they may be the only copy of a database. 'admin replay-lost --folder {}' exports them",
                     group,
                     kept,

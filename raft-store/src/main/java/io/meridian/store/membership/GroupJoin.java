@@ -120,6 +120,11 @@ public final class GroupJoin {
 
     /** Why the replica is not serving yet, for the operator; empty once it has joined the group. */
     public Optional<String> degradation() {
+        if (folder.isRebuilding() && !freshness.isKnown()) {
+            return Optional.of("has set its damaged replica aside, and is waiting for a new copy. If a majority of the "
+                    + "other voters cannot run, 'bin/meridian admin failover --group " + group
+                    + " --to REGION' continues from the best copy");
+        }
         if (isLockedOut) {
             return Optional.of("has lost its disk, and is waiting to be readmitted: run 'bin/meridian admin "
                     + "replace-node " + self.node() + "'");
@@ -241,8 +246,9 @@ public final class GroupJoin {
 
     /** Records that the disk was lost and logs it once, whichever node reported it. */
     private void lockOut(String reporter) {
-        if (!isLockedOut) {
-            isLockedOut = true;
+        boolean wasLockedOut = isLockedOut;
+        isLockedOut = true;
+        if (!wasLockedOut && !folder.isRebuilding()) {
             LOG.error(
                     "group {}: {} remembers another replica on node {}: its disk was lost, along "
                             + "with its votes and acknowledged entries. It stays out of the group until an "

@@ -67,7 +67,7 @@ public final class SleepRepair {
         this.peers = peers;
     }
 
-    int damagedCount() {
+    public int damagedCount() {
         return damaged.size();
     }
 

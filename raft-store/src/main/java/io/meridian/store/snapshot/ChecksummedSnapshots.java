@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.meridian.store.cold.ColdFile;
+import io.meridian.store.files.DamagedFileException;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
@@ -241,15 +242,22 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
 
     public static Optional<String> problemWith(Path snapshot) {
         try {
-            String sealed = new IdentityFile(snapshot, SEAL).read().get(CHECKSUM);
-            return checksum(snapshot).equals(sealed)
-                    ? Optional.empty()
-                    : Optional.of("the metadata of the snapshot in " + snapshot
-                            + " is damaged: its checksum does not match its content");
+            verifyMetadata(snapshot);
+            return Optional.empty();
         } catch (IOException unreadable) {
             return Optional.of("the metadata of the snapshot in " + snapshot + " cannot be read: " + unreadable);
         } catch (StoreException unusable) {
-            return Optional.of("the snapshot in " + snapshot + " is unusable: " + unusable.getMessage());
+            return Optional.of(
+                    "the metadata of the snapshot in " + snapshot + " is unusable: " + unusable.getMessage());
+        }
+    }
+
+    /** Throws {@link DamagedFileException} if the metadata or its checksum is missing or damaged. */
+    public static void verifyMetadata(Path snapshot) throws IOException, StoreException {
+        String sealed = new IdentityFile(snapshot, SEAL).read().get(CHECKSUM);
+        if (!checksum(snapshot).equals(sealed)) {
+            throw new DamagedFileException(
+                    snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), "its checksum does not match its content");
         }
     }
 

@@ -36,7 +36,24 @@ final class IdentityFileTest {
         assertRefused(complete.substring(0, complete.length() - 1), "damaged");
         assertRefused(complete + "index=1\n", "damaged");
         assertRefused("", "does not state its format");
-        assertRefused(complete.replace("format=2", "format=1"), "format 1, this version knows 2");
+        assertRefused(complete.replace("format=2", "format=3"), "damaged");
+        assertRefused("format=1\nindex=1234\n", "format 1, this version knows 2");
+    }
+
+    @Test
+    void eitherCopyRestoresTheOtherAndTheFirstIsTheNewer() throws Exception {
+        IdentityFile file = IdentityFile.withSpare(directory, "file");
+        file.write(Map.of("index", "1"));
+        // As after a crash between the two writes.
+        new IdentityFile(directory, "file").write(Map.of("index", "2"));
+        file.repair();
+
+        for (String name : new String[] {"file", "file.spare", "file"}) {
+            Files.write(directory.resolve(name), new byte[] {-1});
+            assertThat(file.read()).isEqualTo(Map.of("index", "2"));
+            file.repair();
+        }
+        assertThat(directory.resolve("file")).hasSameBinaryContentAs(directory.resolve("file.spare"));
     }
 
     private void assertRefused(String content, String reason) throws Exception {

@@ -2,6 +2,7 @@
 package io.meridian.store.logstorage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
@@ -16,6 +17,7 @@ import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.SmallDisk;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.log.SegmentLog;
 import io.meridian.testkit.Await;
 import io.meridian.testkit.Suite;
 import io.meridian.time.NodeClock;
@@ -161,6 +163,20 @@ final class TailLogStorageTest {
         TailLogStorage again = open(directory);
         assertThat(again.getLastLogIndex()).isEqualTo(2);
         again.shutdown();
+    }
+
+    /** The replica may have acknowledged it without knowing that it was committed. */
+    @Test
+    void afterAShutdownADamagedLastEntryIsNoTornWrite() throws IOException {
+        TailLogStorage before = open(directory);
+        assertThat(before.appendEntry(entry(1, 1, 100))).isTrue();
+        before.shutdown();
+        try (Stream<Path> files = Files.list(directory.resolve("log"))) {
+            Files.write(files.min(Path::compareTo).orElseThrow(), new byte[0]);
+        }
+
+        assertThatThrownBy(() -> SegmentLog.verify(directory.resolve("log")))
+                .hasMessageContaining("is damaged: entry 1");
     }
 
     @Test

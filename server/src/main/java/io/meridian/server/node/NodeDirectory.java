@@ -7,6 +7,8 @@ import io.meridian.metadata.GroupId;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.info.Version;
 import io.meridian.store.files.FileErrors;
+import io.meridian.store.files.IdentityFile;
+import io.meridian.store.files.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,7 +25,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's data directory, locked by this process until closed.
@@ -42,8 +47,10 @@ public final class NodeDirectory implements AutoCloseable {
     /** The subfolder with the replicas. */
     static final String STORE = "store";
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDirectory.class);
     private static final String LOCK = "lock";
     private static final String IDENTITY = "identity";
+    private static final String SPARE = IDENTITY + ".spare";
     private static final String DATABASE = "database.";
     /** The key prefix for a database whose initial group number is not 0. */
     private static final String GROUP = "group.";
@@ -118,7 +125,8 @@ public final class NodeDirectory implements AutoCloseable {
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
             if (!isLocked(channel)) {
-                String holder = Files.readString(file).strip();
+                String holder =
+                        Files.readString(file, StandardCharsets.ISO_8859_1).strip();
                 throw new StartException(
                         ExitCode.UNAVAILABLE,
                         "the data directory " + path + " is in use" + (holder.isEmpty() ? "" : " by process " + holder)
@@ -143,6 +151,10 @@ public final class NodeDirectory implements AutoCloseable {
 
     private static void checkIdentity(Path path, NodeConfig config) throws IOException, StartException {
         Path file = path.resolve(IDENTITY);
+        Optional<Map<String, String>> spare = readSpare(path);
+        if (spare.isPresent()) {
+            restore(file, spare.get());
+        }
         if (!Files.exists(file)) {
             refuseForeignFiles(path);
             Map<String, String> fresh = new LinkedHashMap<>();
@@ -164,6 +176,51 @@ public final class NodeDirectory implements AutoCloseable {
         recordGroups(merged, config);
         if (!merged.equals(found)) {
             write(file, merged);
+        } else if (!spare.equals(Optional.of(merged)) && new TopologyFile(path).exists()) {
+            // A directory without a topology may await its migration, and must stay unchanged if that is refused.
+            writeSpare(path, merged);
+        }
+    }
+
+    /** The identity file has no checksum, because every release must be able to change it. Its spare copy has one. */
+    private static Optional<Map<String, String>> readSpare(Path path) {
+        IdentityFile spare = new IdentityFile(path, SPARE);
+        try {
+            return spare.exists() ? Optional.of(spare.read()) : Optional.empty();
+        } catch (StoreException unusable) {
+            LOG.warn("{}; it will be written again", unusable.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** A full disk must not keep a node from starting. */
+    private static void writeSpare(Path path, Map<String, String> values) throws IOException {
+        try {
+            new IdentityFile(path, SPARE).write(values);
+        } catch (IOException failed) {
+            LOG.warn("{} cannot be written: {}", path.resolve(SPARE), FileErrors.text(failed));
+            Files.deleteIfExists(path.resolve(SPARE));
+        }
+    }
+
+    /**
+     * Replaces an identity file that lacks something of its spare copy. It may have more: the copy is written last, and
+     * earlier releases do not write it.
+     */
+    private static void restore(Path file, Map<String, String> spare) throws IOException {
+        Map<String, String> found;
+        try {
+            found = Files.exists(file) ? read(file) : Map.of();
+        } catch (StartException _) {
+            found = Map.of();
+        }
+        Map<String, String> restored = new LinkedHashMap<>(spare);
+        if (Integer.toString(FORMAT).equals(found.get("format"))) {
+            restored.replace("format", Integer.toString(FIRST_FORMAT), Integer.toString(FORMAT));
+        }
+        if (!found.entrySet().containsAll(restored.entrySet())) {
+            write(file, restored);
+            LOG.warn("{} was missing or damaged, and is restored from {}: check the disk", file, SPARE);
         }
     }
 
@@ -317,6 +374,7 @@ public final class NodeDirectory implements AutoCloseable {
         try (FileChannel folder = FileChannel.open(parent(file), StandardOpenOption.READ)) {
             folder.force(true);
         }
+        writeSpare(parent(file), values);
     }
 
     private static StartException damaged(Path path, String how) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -81,6 +82,23 @@ final class NodeDirectoryTest {
         }
         Files.write(data().resolve("identity"), new byte[] {(byte) 0xff, (byte) 0xfe});
         assertRefused(config("us-1", ""), ExitCode.CONFIG, "is damaged: it is not text");
+    }
+
+    @Test
+    void anyChangedBitOfTheIdentityIsRestoredFromItsSpare() throws Exception {
+        NodeConfig config = config("us-1", "");
+        NodeDirectory.open(config).close();
+        Path file = data().resolve("identity");
+        byte[] intact = Files.readAllBytes(file);
+
+        for (int at = 0; at < intact.length; at++) {
+            byte[] changed = intact.clone();
+            changed[at] ^= (byte) (1 << (at % Byte.SIZE));
+            Files.write(file, changed);
+            NodeDirectory.open(config).close();
+
+            assertThat(Files.readAllLines(file)).containsExactly(new String(intact, UTF_8).split("\n"));
+        }
     }
 
     @Test

@@ -299,6 +299,9 @@ public final class MetadataLoader implements AutoCloseable {
                         "replacing this node's own voters after a lost disk: {}",
                         store.replace(config.node().name(), false));
             }
+            if (store.repairDamage()) {
+                reopen("a replica has stopped with a damaged file, and will be copied from its peers");
+            }
         } catch (RuntimeException | Error failed) {
             LOG.error("topology maintenance failed and will be retried", failed);
         }

@@ -23,7 +23,7 @@ public final class TopologyFile {
 
     public TopologyFile(Path directory) {
         this.path = directory.resolve(NAME);
-        this.file = new IdentityFile(directory, NAME);
+        this.file = IdentityFile.withSpare(directory, NAME);
     }
 
     /** Whether the node has an authoritative topology, which overrides the configured seeds. */
@@ -36,13 +36,14 @@ public final class TopologyFile {
         if (!file.exists()) {
             return Optional.empty();
         }
+        file.repair();
         try {
             Map<String, String> values = file.read();
             return Optional.of(new KnownTopology(new Topology(decode(values, RECORD)), decode(values, FORGOTTEN)));
         } catch (StoreException | InvalidProtocolBufferException | IllegalArgumentException damaged) {
             throw new StoreException(
                     path + " is unusable: " + damaged.getMessage()
-                            + ". Remove it while other nodes are running: they will send it again",
+                            + ". Remove it and its spare copy while other nodes are running: they will send it again",
                     damaged);
         }
     }
