@@ -166,8 +166,13 @@ public final class Args {
 
     /** The arguments from an index onward, as slices of the buffer; empty if the index is past the end. */
     public List<Bytes> bytesFrom(int index) {
-        List<Bytes> arguments = new ArrayList<>(Math.max(0, count - index));
-        for (int i = index; i < count; i++) {
+        return bytesBetween(index, count);
+    }
+
+    /** The arguments from one index, inclusive, to another, exclusive, as slices of the buffer. */
+    public List<Bytes> bytesBetween(int from, int to) {
+        List<Bytes> arguments = new ArrayList<>(Math.max(0, to - from));
+        for (int i = from; i < to; i++) {
             arguments.add(bytesAt(i));
         }
         return arguments;

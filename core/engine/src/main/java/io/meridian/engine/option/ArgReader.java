@@ -107,7 +107,7 @@ public final class ArgReader {
         }
         int first = next;
         next += (int) count;
-        return args.bytesFrom(first).subList(0, (int) count);
+        return args.bytesBetween(first, next);
     }
 
     /** Consumes the key count and keys of LMPOP and ZMPOP. */
