@@ -10,11 +10,27 @@ import java.util.List;
 /**
  * Tests whether the parts of an intersection occur close together.
  *
- * @param parts for each part, the words of which any stands for it
- * @param slop how many other words may lie among them
+ * <p>It equals only itself. Lucene hashes each clause whenever it rewrites a query, and in nested intersections each
+ * level has the words of all levels below it.
  */
-record Proximity(Fields fields, List<List<Node.Word>> parts, long slop, boolean isInOrder) implements Snapshot.Visitor {
+final class Proximity implements Snapshot.Visitor {
     private static final long UNSEEN = -1;
+
+    private final Fields fields;
+    private final List<List<Node.Word>> parts;
+    private final long slop;
+    private final boolean isInOrder;
+
+    /**
+     * @param parts for each part, the words of which any stands for it
+     * @param slop how many other words may lie among them
+     */
+    Proximity(Fields fields, List<List<Node.Word>> parts, long slop, boolean isInOrder) {
+        this.fields = fields;
+        this.parts = parts;
+        this.slop = slop;
+        this.isInOrder = isInOrder;
+    }
 
     @Override
     public boolean visit(Hit hit) {

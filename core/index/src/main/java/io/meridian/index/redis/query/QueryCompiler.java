@@ -80,8 +80,13 @@ final class QueryCompiler {
         return snapshot.searcher().rewrite(all.build());
     }
 
+    /** Rewrites from the leaves up. Lucene would pass over the whole query once for each level, without a deadline. */
     private Query compile(Node node, Inherited outer) throws IOException {
         snapshot.checkDeadline();
+        return snapshot.searcher().rewrite(translate(node, outer));
+    }
+
+    private Query translate(Node node, Inherited outer) throws IOException {
         return switch (node) {
             case Node.Condition(Query query, float score) -> constant(query, score * outer.weight);
             case Node.Near(Neighbours vector, double radius) -> constant(vector.within(radius), 0);
