@@ -74,8 +74,8 @@ final class LinkingMergePolicy extends FilterMergePolicy {
         return merges;
     }
 
-    private int documentsMax() {
-        int documents = MERGED_DOCUMENTS_MAX;
+    private int documentsMax(List<SegmentCommitInfo> idle) {
+        int documents = (int) Math.min(MERGED_DOCUMENTS_MAX, documents(idle));
         while (documents > 4 * LINKED_DOCUMENTS_MIN && !hasMemoryFor.test(documents)) {
             documents = documents / 4 * 3;
         }
@@ -83,7 +83,7 @@ final class LinkingMergePolicy extends FilterMergePolicy {
     }
 
     private List<SegmentCommitInfo> toLink(List<SegmentCommitInfo> idle, MergeContext context) throws IOException {
-        int documentsMax = documentsMax();
+        int documentsMax = documentsMax(idle);
         List<SegmentCommitInfo> chosen = new ArrayList<>();
         long documents = 0;
         for (SegmentCommitInfo segment : idle) {

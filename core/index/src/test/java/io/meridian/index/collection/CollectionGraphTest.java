@@ -112,7 +112,7 @@ class CollectionGraphTest {
     @Test
     void theHitsOfACollectionDrawFromTheBudget() {
         IntStream.range(0, 2_001).forEach(i -> redis.run("VADD set %s id-%d NOQUANT".formatted(vector(), i)));
-        node.budget.acquire(Use.REQUESTS, 0, node.budget.databaseBytesMax());
+        node.budget.acquire(Use.REQUESTS, 1, node.budget.bytesMax() - 400_000);
 
         assertThat(((Reply.Failure) redis.run("VSIM set " + vector() + " COUNT 2000 TRUTH")
                                 .reply())

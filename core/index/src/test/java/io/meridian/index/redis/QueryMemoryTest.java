@@ -117,7 +117,7 @@ class QueryMemoryTest extends SearchFixture {
         long held = indexes.budget.databaseBytesMax();
         indexes.budget.acquire(Use.REQUESTS, 0, held);
 
-        assertThat(keys("@g:{" + joined(10_000, "|", i -> "t" + i) + "}")).startsWith("-BUSY");
+        assertThat(keys("@g:{" + joined(80_000, "|", i -> "t" + i) + "}")).startsWith("-BUSY");
         assertThat(keys("word @g:{a} @n:[1 2]")).isEqualTo("d");
 
         indexes.budget.release(Use.REQUESTS, 0, held);
