@@ -12,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Keeps an idempotent producer's batches from overtaking its first one for a partition. Thread-safe.
  *
- * <p>A partition checks the sequences of a producer that it knows, but takes an unknown one at any sequence. A batch
+ * <p>The replicated state does that too, but not below level 5, nor for a producer whose first batches it may have
+ * lost, such as one that predates a failover. A partition then takes an unknown producer at any sequence. A batch
  * therefore waits while the first is in flight. If that fails, later ones are refused until a sequence 0 arrives, in
  * the same epoch or a new one. That may never happen at this node, so only as many are refused in each epoch as can be
  * in flight. A timeout would not do: on a slow link they arrive at any time.

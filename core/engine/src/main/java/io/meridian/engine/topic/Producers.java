@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic;
 
+import io.meridian.engine.CommandException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.model.BegunSequences;
 import io.meridian.engine.topic.model.Producer;
 import io.meridian.engine.topic.model.ProducerHistory;
 import io.meridian.engine.topic.model.TopicError;
@@ -13,7 +16,13 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** The sequence numbers of idempotent producers, by which a partition recognizes a resent batch. */
+/**
+ * The sequence numbers of idempotent producers, by which a partition recognizes a resent batch.
+ *
+ * <p>A partition that does not know a producer requires sequence 0 if the producer's {@link BegunSequences} prove that
+ * this is its first batch there. Otherwise it accepts any sequence, as Kafka does (KIP-360): it may have forgotten the
+ * producer, and some clients treat a refusal of their oldest batch as fatal.
+ */
 public final class Producers {
     /** The precision of a producer's age. Changing any of these constants needs a feature level. */
     static final long PERIOD_MILLIS = 60_000;
@@ -25,6 +34,8 @@ public final class Producers {
     private static final int ROWS_MAX = 100_000;
 
     private static final int EXPIRIES_PER_RUN = 1_000;
+
+    private static final long NO_TOPIC = 0;
 
     private final TopicState state;
     private final Tables tables;
@@ -39,11 +50,23 @@ public final class Producers {
         return state.nonceOf(state.nextNumber());
     }
 
+    /** Starts recording the sequences of a producer that has just got its id, or an epoch that fences all others. */
+    public void register(long producerId) {
+        if (state.featureLevel() >= FeatureLevels.LEVEL_5 && !state.isOverdrawn()) {
+            Key key = keyOf(producerId);
+            age(key, tables.find(TopicTables.BEGUN_SEQUENCES, key).map(BegunSequences::period));
+            tables.put(TopicTables.BEGUN_SEQUENCES, key, new BegunSequences(state.totals().epoch(), period(), List.of()));
+        }
+    }
+
     /** Checks a batch's epoch and sequence. Returns the stored batch if it is a duplicate. */
     Optional<Producer.Batch> check(PartitionLog log, BatchHeader batch) {
         Producer known = tables.find(TopicTables.PRODUCERS, keyOf(log, batch)).orElse(null);
         if (known == null) {
             state.requireHeadroom();
+            if (batch.baseSequence() != 0 && isFirstOfSequence(log, batch)) {
+                throw outOfOrder(batch, 0);
+            }
             return Optional.empty();
         }
         if (batch.producerEpoch() < known.epoch()) {
@@ -57,10 +80,20 @@ public final class Producers {
                 .findFirst();
         int expected = recent.isEmpty() ? 0 : (recent.getLast().lastSequence() + 1) & Integer.MAX_VALUE;
         if (duplicate.isEmpty() && batch.baseSequence() != expected) {
-            throw TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER.because("producer " + batch.producerId() + " sent sequence "
-                    + batch.baseSequence() + " instead of " + expected);
+            throw outOfOrder(batch, expected);
         }
         return duplicate;
+    }
+
+    private boolean isFirstOfSequence(PartitionLog log, BatchHeader batch) {
+        return tables.find(TopicTables.BEGUN_SEQUENCES, keyOf(batch.producerId()))
+                .filter(begun -> !begun.mayInclude(hashOf(log, batch), state.totals().epoch()))
+                .isPresent();
+    }
+
+    private static CommandException outOfOrder(BatchHeader batch, int expected) {
+        return TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER.because("producer " + batch.producerId() + " sent sequence "
+                + batch.baseSequence() + " instead of " + expected);
     }
 
     /** Records a batch that has been appended. */
@@ -73,23 +106,47 @@ public final class Producers {
         }
         recent.add(new Producer.Batch(
                 batch.baseSequence(), batch.lastSequence(), batch.baseOffset(), batch.maxTimestamp()));
-        long period = state.nowMillis() / PERIOD_MILLIS;
-        if (known == null) {
-            makeRoom();
-            state.maintainBy(expiryOf(period));
-        }
-        if (known == null || known.period() != period) {
-            if (known != null) {
-                tables.remove(
-                        TopicTables.PRODUCERS_BY_AGE, Key.of(known.period()).then(key));
-            }
-            tables.put(TopicTables.PRODUCERS_BY_AGE, Key.of(period).then(key), true);
+        age(key, Optional.ofNullable(known).map(Producer::period));
+        if (known == null || known.period() != period() || known.epoch() != batch.producerEpoch()) {
+            recordSequence(log, batch);
         }
         // Transactional batches are never replayed.
         ProducerHistory history = batch.isTransactional()
                 ? ProducerHistory.NONE
                 : (known == null ? ProducerHistory.NONE : known.history()).with(sent.bytes(), sent.minTimestamp());
-        tables.put(TopicTables.PRODUCERS, key, new Producer(batch.producerEpoch(), recent, period, history));
+        tables.put(TopicTables.PRODUCERS, key, new Producer(batch.producerEpoch(), recent, period(), history));
+    }
+
+    private void recordSequence(PartitionLog log, BatchHeader batch) {
+        Key key = keyOf(batch.producerId());
+        tables.find(TopicTables.BEGUN_SEQUENCES, key).ifPresent(begun -> {
+            BegunSequences next = begun.with(hashOf(log, batch), period());
+            if (!next.equals(begun)) {
+                age(key, Optional.of(begun.period()));
+                tables.put(TopicTables.BEGUN_SEQUENCES, key, next);
+            }
+        });
+    }
+
+    /**
+     * Indexes a row under the current period.
+     *
+     * @param indexed its period so far; empty for a new row
+     */
+    private void age(Key key, Optional<Long> indexed) {
+        if (indexed.isEmpty()) {
+            makeRoom();
+            state.maintainBy(expiryOf(period()));
+        } else if (indexed.get() == period()) {
+            return;
+        } else {
+            tables.remove(TopicTables.PRODUCERS_BY_AGE, Key.of(indexed.get()).then(key));
+        }
+        tables.put(TopicTables.PRODUCERS_BY_AGE, Key.of(period()).then(key), true);
+    }
+
+    private long period() {
+        return state.nowMillis() / PERIOD_MILLIS;
     }
 
     ProducerHistory historyOf(PartitionLog log, BatchHeader batch) {
@@ -139,7 +196,8 @@ public final class Producers {
 
     private void forget(Key aged) {
         tables.remove(TopicTables.PRODUCERS_BY_AGE, aged);
-        tables.remove(TopicTables.PRODUCERS, aged.afterNumber());
+        Key key = aged.afterNumber();
+        tables.remove(key.firstNumber() == NO_TOPIC ? TopicTables.BEGUN_SEQUENCES : TopicTables.PRODUCERS, key);
         state.changeTotals(totals -> totals.plusProducers(-1));
     }
 
@@ -150,6 +208,14 @@ public final class Producers {
 
     private static long expiryOf(long period) {
         return (period + 1 + EXPIRY_PERIODS) * PERIOD_MILLIS;
+    }
+
+    private static int hashOf(PartitionLog log, BatchHeader batch) {
+        return BegunSequences.hashOf(log.topic().name(), log.index(), batch.producerEpoch());
+    }
+
+    private static Key keyOf(long producerId) {
+        return Key.of(NO_TOPIC).then(producerId);
     }
 
     private static Key keyOf(PartitionLog log, BatchHeader batch) {

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.model.AbortedRange;
+import io.meridian.engine.topic.model.BegunSequences;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Producer;
 import io.meridian.engine.topic.model.Topic;
@@ -24,7 +25,10 @@ public final class TopicTables {
     /** By topic number, partition and producer id. */
     static final Table<Producer> PRODUCERS = Table.of(133, Producer.class);
 
-    /** An index of the producers: their period, and then their key. */
+    /** By 0, which is no topic's number, and producer id. From level 5. */
+    static final Table<BegunSequences> BEGUN_SEQUENCES = Table.of(136, BegunSequences.class);
+
+    /** An index of those two tables: a row's period, and then its key. */
     static final Table<Boolean> PRODUCERS_BY_AGE = Table.of(134, Boolean.class);
 
     /** When each partition is checked next, by topic number and partition. */

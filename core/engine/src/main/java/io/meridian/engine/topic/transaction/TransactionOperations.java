@@ -21,12 +21,14 @@ import java.util.Optional;
 public final class TransactionOperations {
     private TransactionOperations() {}
 
-    /** Returns the id for an idempotent producer without transactions. Nothing is stored for it until it writes. */
+    /** Returns the id for an idempotent producer without transactions. */
     @Replay.As(Replay.IGNORED)
     public record NewProducerId() implements TopicOperation.Write<Long> {
         @Override
         public Long run(TopicState state) {
-            return state.producers().nextId();
+            long id = state.producers().nextId();
+            state.producers().register(id);
+            return id;
         }
     }
 

@@ -116,6 +116,7 @@ final class Transactions {
     private ProducerEpoch assign(
             String id, ProducerEpoch producer, Optional<ProducerEpoch> previous, int timeoutMillis) {
         saveIdle(id, new Owner(producer, previous, state.totals().epoch(), timeoutMillis), Status.EMPTY);
+        state.producers().register(producer.producerId());
         return producer;
     }
 

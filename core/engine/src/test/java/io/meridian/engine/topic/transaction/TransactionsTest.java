@@ -284,7 +284,10 @@ class TransactionsTest {
 
     @Test
     void anIdleIdExpires() {
-        pass(Transactions.IDLE_MILLIS_MAX - 1);
+        // The producer's own row expires first, and a maintenance run that is days late would delete nothing.
+        long producerMillis = (24 * 60 + 2) * 60_000L;
+        pass(producerMillis);
+        pass(Transactions.IDLE_MILLIS_MAX - producerMillis - 1);
         assertThat(totals().ids()).isOne();
 
         pass(1);
