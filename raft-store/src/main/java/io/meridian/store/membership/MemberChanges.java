@@ -10,6 +10,7 @@ import io.meridian.store.common.Membership;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.raft.RaftConfiguration;
 import io.meridian.store.raft.RaftMember;
+import io.meridian.store.transport.PeerRegions;
 import io.meridian.store.transport.PeerTransport;
 import io.meridian.time.NodeClock;
 import java.util.Collections;
@@ -22,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,12 +51,13 @@ public final class MemberChanges {
     private final Predicate<String> transferLeadership;
     private final Runnable proposeNoop;
     private final SegmentGuard segments;
+    private final PeerRegions regions;
     private final Map<String, Requester> requesters = new ConcurrentHashMap<>();
     private final AtomicBoolean isChanging = new AtomicBoolean();
-    // The replica being added. It is not a voter yet, although JRaft lists it immediately; if this leader dies, no one
-    // else may know of it. It therefore stays set after a failed change, for as long as this node believes that it
-    // leads.
-    private volatile @Nullable PeerId joining;
+    // The replicas being added. They are not voters yet, although JRaft lists them immediately; if this leader dies, no
+    // one else may know of them. They therefore stay here after a failed change, for as long as this node believes that
+    // it leads.
+    private volatile List<PeerId> joining = List.of();
     private volatile long failedNanos;
 
     /**
@@ -70,7 +72,9 @@ public final class MemberChanges {
             Predicate<String> transferLeadership,
             Runnable proposeNoop,
             SegmentGuard segments,
+            PeerRegions regions,
             NodeClock nodeClock) {
+        this.regions = regions;
         this.segments = segments;
         this.proposeNoop = proposeNoop;
         this.group = raft.configuration().desired().group();
@@ -101,7 +105,7 @@ public final class MemberChanges {
                     : MemberStatus.MEMBER_JOINING;
         }
         Optional<PeerId> voter = configuration.voterOn(node);
-        if (replica.equals(joining) || voter.isEmpty()) {
+        if (joining.contains(replica) || voter.isEmpty()) {
             return request.getDirectoryId() == 0 ? MemberStatus.MEMBER_NEEDS_DIRECTORY_ID : MemberStatus.MEMBER_JOINING;
         }
         return voter.get().equals(replica) ? MemberStatus.MEMBER_JOINED : MemberStatus.MEMBER_LOST;
@@ -109,7 +113,7 @@ public final class MemberChanges {
 
     /** Whether a replica is being added: Raft already lists it as a voter, but the next leader may not. */
     boolean isJoining(PeerId replica) {
-        return isChanging.get() && replica.equals(joining);
+        return isChanging.get() && joining.contains(replica);
     }
 
     /** The replica on a node that has recently sent a join request. */
@@ -123,18 +127,19 @@ public final class MemberChanges {
      * Starts the next step unless one is in progress. Call it on every tick, after refreshing the Raft configuration.
      */
     void tick() {
-        PeerId newcomer = joining;
+        List<PeerId> newcomers = joining;
+        Optional<PeerId> unwanted = newcomers.stream()
+                .filter(newcomer -> !configuration.desired().voters().contains(newcomer.getIp()))
+                .findFirst();
         if (!isChanging.get()) {
             raft.shun(null);
         }
         if (!isLeading.getAsBoolean()) {
-            joining = null;
-        } else if (isChanging.get()
-                && newcomer != null
-                && !configuration.desired().voters().contains(newcomer.getIp())) {
+            joining = List.of();
+        } else if (isChanging.get() && unwanted.isPresent()) {
             // JRaft waits for a voter to catch up for as long as it responds, even with a full disk.
-            raft.shun(newcomer);
-        } else if (isChanging.get() && newcomer != null && raft.hasAllEntries(newcomer)) {
+            raft.shun(unwanted.get());
+        } else if (isChanging.get() && !newcomers.isEmpty() && newcomers.stream().allMatch(raft::hasAllEntries)) {
             // JRaft notices a catch-up only on a reply to entries, and misses a reply that arrives before it starts
             // waiting.
             proposeNoop.run();
@@ -168,7 +173,7 @@ public final class MemberChanges {
                             configuration.learners(),
                             request,
                             raft.get().listAlivePeers(),
-                            segments::awaitedForRemoval));
+                            segments::awaitedForRemoval, regions::areTogether));
         } catch (IllegalStateException noAnswer) {
             return new MemberStep.Wait("waiting for a leader that answers");
         }
@@ -178,14 +183,14 @@ public final class MemberChanges {
     String pendingReason() {
         // Read before the members: JRaft lists the new ones while the change can still fail.
         boolean wasChanging = isChanging.get();
-        PeerId newcomer = joining;
-        if (wasChanging && newcomer != null) {
-            return progress(newcomer);
+        List<PeerId> newcomers = joining;
+        if (wasChanging && !newcomers.isEmpty()) {
+            return newcomers.stream().map(this::progress).collect(Collectors.joining("; "));
         }
         return switch (next()) {
             case MemberStep.Wait wait -> wait.reason();
             case MemberStep.None _
-            when !wasChanging && !isChanging.get() ->
+            when !wasChanging && !isChanging.get() && raft.hasCommittedVoters() ->
                 segments.awaitedForDeparture().orElse("");
             default -> "changing its members";
         };
@@ -210,11 +215,16 @@ public final class MemberChanges {
                 change("removes the learners " + replicas, () -> node.removeLearners(replicas, this::changed));
             case MemberStep.AddVoter(PeerId replica) ->
                 change("adds voter " + replica, () -> {
-                    joining = replica;
+                    joining = List.of(replica);
                     node.addPeer(replica, this::changed);
                 });
             case MemberStep.RemoveVoter(PeerId replica) ->
                 change("removes voter " + replica, () -> node.removePeer(replica, this::changed));
+            case MemberStep.ReplaceVoters(List<PeerId> newcomers, List<PeerId> leaving) ->
+                change("adds the voters " + newcomers + " and removes the voters " + leaving, () -> {
+                    joining = newcomers;
+                    raft.replaceVoters(newcomers, leaving, this::changed);
+                });
             case MemberStep.TransferLeadership(List<String> nodes) -> transferLeadership(nodes);
             case MemberStep.Wait _, MemberStep.None _ -> {}
         }
@@ -242,7 +252,7 @@ public final class MemberChanges {
         if (!isChanging.compareAndSet(false, true)) {
             return;
         }
-        joining = null;
+        joining = List.of();
         LOG.info("group {} {}", group, what);
         try {
             begin.run();
@@ -254,7 +264,7 @@ public final class MemberChanges {
     private void changed(Status status) {
         if (status.isOk()) {
             var _ = raft.refreshConfiguration();
-            joining = null;
+            joining = List.of();
         } else {
             failedNanos = nodeClock.nanos();
             LOG.warn("group {} keeps its members for now: {}", group, status.getErrorMsg());

@@ -108,6 +108,7 @@ public final class Members {
                 node -> replica.transferLeadership(Optional.of(node), timeout),
                 () -> batcher.add(ActiveExpiry.EXPIRE, null),
                 segments,
+                context.transport().regions(),
                 context.clock());
         this.replacements = new Replacements(changes, raft, replica::isLeader, segments);
     }

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -15,8 +16,11 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
@@ -31,6 +35,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,6 +68,9 @@ class NonBlockingNode extends NodeImpl {
     private static final MethodHandle ELECTION_TIMEOUT = method("handleElectionTimeout");
 
     private static final VarHandle TERM = field("currTerm", long.class);
+
+    /** The last configuration in the log. JRaft exposes only the new voters of a joint one. */
+    private static final VarHandle MEMBERS = field("conf", ConfigurationEntry.class);
 
     /** Takes the term, whether to have another voter start an election at once, and the reason. */
     private static final MethodHandle STEP_DOWN = method("stepDown", long.class, boolean.class, Status.class);
@@ -254,6 +262,51 @@ class NonBlockingNode extends NodeImpl {
         long oldest = compacted == 0 || log.getTerm(compacted) != 0 ? compacted : compacted + 1;
         Optional<AppendEntriesRequest> rest = CompactedEntries.skip(request, new LogId(oldest, log.getTerm(oldest)));
         return rest.isPresent() ? super.handleAppendEntriesRequest(rest.get(), done) : response;
+    }
+
+    /** The last configuration in the log; null before the node starts. Takes no lock. */
+    @Nullable
+    ConfigurationEntry members() {
+        return (ConfigurationEntry) MEMBERS.getAcquire(this);
+    }
+
+    /** Confirms no read while a later leader could be elected without any of the voters that JRaft would ask. */
+    @Override
+    public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+        readLock.lock();
+        try {
+            if (getNodeState() == State.STATE_LEADER && !isReadQuorumSound()) {
+                done.run(new Status(RaftError.EAGAIN, "the leader is replacing voters"));
+            } else {
+                super.handleReadIndexRequest(request, done);
+            }
+        } finally {
+            readLock.unlock();
+        }
+    }
+
+    /**
+     * JRaft asks a majority of the new voters, and always counts itself among them. Until a joint configuration is
+     * committed, the old voters can elect a leader alone, and their majorities overlap with the new ones only if a
+     * single voter differs.
+     */
+    private boolean isReadQuorumSound() {
+        ConfigurationEntry members = Objects.requireNonNull(members());
+        Configuration voters = members.getConf();
+        return voters.contains(getServerId())
+                && (members.isStable()
+                        || members.getId().getIndex() <= super.getLastCommittedIndex()
+                        || 2 * members.listPeers().size() - voters.size() - members.getOldConf().size() <= 1);
+    }
+
+    /** Adds and removes voters in one joint change, and keeps the learners. */
+    void replaceVoters(List<PeerId> newcomers, List<PeerId> leaving, Closure done) {
+        try (Held _ = hold(writeLock)) {
+            Configuration next = super.getCurrentConf();
+            newcomers.forEach(next::addPeer);
+            leaving.forEach(next::removePeer);
+            changePeers(next, done);
+        }
     }
 
     /** Waits until the entries that were accepted before a freeze are in the log. */

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.raft;
 
+import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -306,6 +308,23 @@ public final class RaftMember implements Supplier<Node> {
             LOG.debug("group {}: the voters will be checked on a later tick: {}", group, waits.getMessage());
             return false;
         }
+    }
+
+    /** Whether the log's last configuration has exactly these voters, and is not a joint one. Takes no lock. */
+    public boolean hasOnlyVoters(List<PeerId> voters) {
+        ConfigurationEntry members = node.members();
+        return members != null && members.isStable() && members.getConf().getPeers().equals(voters);
+    }
+
+    /** Whether no change of members is in progress in the log, not even one that an earlier leader began. */
+    public boolean hasCommittedVoters() {
+        ConfigurationEntry members = node.members();
+        return members != null && members.isStable() && members.getId().getIndex() <= committedIndex();
+    }
+
+    /** See {@link NonBlockingNode#replaceVoters}. */
+    public void replaceVoters(List<PeerId> newcomers, List<PeerId> leaving, Closure done) {
+        node.replaceVoters(newcomers, leaving, done);
     }
 
     /** Starts a new group's first election early; does nothing once the log has entries. */

@@ -52,12 +52,10 @@ public final class ReadQuorum implements ReadIndexes.Raft {
         this.deadlineMillis = deadlineMillis;
     }
 
-    /** The term quorum for the current voters; null if Raft cannot provide them now. */
+    /** The term quorum for the current voters; null if they are changing, or if Raft cannot provide them now. */
     private @Nullable TermQuorum<PeerId> termsOf(long term) {
         CachedQuorum last = cached;
-        if (last != null
-                && last.term() == term
-                && last.voters().equals(raft.configuration().voters())) {
+        if (last != null && last.term() == term && raft.hasOnlyVoters(last.voters())) {
             return last.terms();
         }
         // The configuration that this replica saw as a follower may be several changes old.
@@ -65,6 +63,9 @@ public final class ReadQuorum implements ReadIndexes.Raft {
             return null;
         }
         List<PeerId> voters = raft.configuration().voters();
+        if (!raft.hasOnlyVoters(voters)) {
+            return null;
+        }
         TermQuorum<PeerId> terms = new TermQuorum<>(
                 voters.stream().filter(voter -> !voter.equals(raft.self())).toList(),
                 raft.storage()::term,

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * term before it votes for that leader, and any two majorities overlap. So only as many voters as needed are asked, and
  * each answers with one cached number. A voter that fails is asked last the next time.
  *
- * <p>This also holds while the voter set changes by one. Thread-safe.
+ * <p>Thread-safe.
  */
 final class TermQuorum<V> {
     /** Sends the term requests. */

@@ -4,7 +4,9 @@ package io.meridian.store.transport;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.option.RpcOptions;
@@ -197,6 +199,8 @@ final class PeerRpcClient implements RpcClient {
         ReplicatorOptions sender = replicator == null ? null : Replicators.optionsOf(replicator);
         if (sender != null && sender.getReplicatorType().isLearner()) {
             callLearner(bound, node, entries, callback, timeoutMillis);
+        } else if (sender != null && removesReceiver(entries)) {
+            throw new RemotingException("it is being removed as a voter");
         } else if (sender != null && entries.getEntriesCount() > 0) {
             long lastIndex = entries.getPrevLogIndex() + entries.getEntriesCount();
             own.spareVoters().sent(node);
@@ -209,6 +213,28 @@ final class PeerRpcClient implements RpcClient {
             // A replicator keeps the configured election timeout, even while the replica has backed off.
             bound.call(node, entries, callback, Math.max(timeoutMillis, own.getElectionTimeoutMs() / 2));
         }
+    }
+
+    /**
+     * Whether a request has an uncommitted configuration without its receiver, which that entry's quorum does not need.
+     *
+     * <p>JRaft lets no replica campaign outside its last configuration (unlike §4.2.2 of Ongaro's thesis). If the leader
+     * were lost after only the leaving voter got the entry, that voter would not campaign, and would refuse its vote to
+     * the shorter logs of the others, which still need it.
+     */
+    private static boolean removesReceiver(AppendEntriesRequest request) {
+        long committed = Math.max(0, request.getCommittedIndex() - request.getPrevLogIndex());
+        for (long i = committed; i < request.getEntriesCount(); i++) {
+            EntryMeta entry = request.getEntries((int) i);
+            // A new leader may not know that an earlier term's entry is committed, and predates the receiver.
+            if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION
+                    && entry.getTerm() == request.getTerm()
+                    && !entry.getPeersList().contains(request.getPeerId())
+                    && !entry.getOldPeersList().contains(request.getPeerId())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Passes a voter's reply to entries through {@link SpareVoters}, unless the link has no dedicated loop. */

@@ -28,6 +28,7 @@ final class MemberStepTest {
     private final List<PeerId> learners = new ArrayList<>();
     private final Map<String, PeerId> joining = new HashMap<>();
     private final Set<String> dead = new HashSet<>();
+    private final Map<String, Integer> regions = new HashMap<>();
     private Optional<String> awaitedSegments = Optional.empty();
     private PeerId leader = PeerTransport.peerId("a");
 
@@ -37,7 +38,21 @@ final class MemberStepTest {
                 wanted,
                 NODES.stream().filter(node -> !wanted.contains(node)).toList());
         return MemberStep.next(
-                members, new MemberStep.LeaderView(leader, voters, learners, joining, alive(), () -> awaitedSegments));
+                members, new MemberStep.LeaderView(leader, voters, learners, joining, alive(), () -> awaitedSegments, this::areTogether));
+    }
+
+    private boolean areTogether(String one, String other) {
+        return regions.getOrDefault(one, 0).equals(regions.getOrDefault(other, 0));
+    }
+
+    private boolean survivesRegion(List<String> nodes) {
+        return nodes.stream()
+                .allMatch(lost ->
+                        2 * nodes.stream().filter(node -> areTogether(node, lost)).count() < nodes.size());
+    }
+
+    private boolean votersSurviveRegion() {
+        return survivesRegion(voters.stream().map(PeerId::getIp).toList());
     }
 
     private List<PeerId> alive() {
@@ -83,9 +98,39 @@ final class MemberStepTest {
         assertThat(next(List.of("a", "d"))).isInstanceOf(MemberStep.Wait.class);
     }
 
+    @Test
+    void aVoteMovesWithinARegionInOneStepOnceTheSegmentsAreThere() {
+        regions.putAll(Map.of("b", 1, "c", 2, "d", 2));
+        List<String> wanted = List.of("a", "b", "d");
+        List<PeerId> newcomer = List.of(PeerTransport.peerId("d", 7));
+        assertThat(next(wanted)).isEqualTo(new MemberStep.Wait("waiting for d to ask to become a voter"));
+
+        joining.put("d", newcomer.getFirst());
+        awaitedSegments = Optional.of("waiting for segments");
+        assertThat(next(wanted)).isEqualTo(new MemberStep.AddLearners(newcomer));
+        learners.addAll(newcomer);
+        assertThat(next(wanted)).isEqualTo(new MemberStep.Wait("waiting for segments"));
+
+        awaitedSegments = Optional.empty();
+        assertThat(next(wanted)).isEqualTo(new MemberStep.RemoveLearners(newcomer));
+        learners.clear();
+        assertThat(next(wanted)).isEqualTo(new MemberStep.ReplaceVoters(newcomer, List.of(PeerTransport.peerId("c"))));
+    }
+
+    /** Its region may return, and another be lost, before the newcomer has caught up. */
+    @Test
+    void aSilentVoterOfAGroupThatSurvivesARegionStaysUntilItIsReplaced() {
+        regions.putAll(Map.of("b", 1, "c", 2, "d", 2));
+        dead.add("c");
+
+        assertThat(next(List.of("a", "b", "d"))).isInstanceOf(MemberStep.Wait.class);
+    }
+
     @RepeatedTest(200)
-    void noStepLosesTheMajorityAndAllChangesConverge(RepetitionInfo repetition) {
+    void noStepLosesTheMajorityOrTheSurvivalOfARegionAndAllChangesConverge(RepetitionInfo repetition) {
         Random random = new Random(repetition.getCurrentRepetition());
+        int regionCount = 1 + repetition.getCurrentRepetition() % 4;
+        NODES.forEach(node -> regions.put(node, NODES.indexOf(node) % regionCount));
         for (int round = 0; round < 10; round++) {
             List<String> shuffled = new ArrayList<>(NODES);
             Collections.shuffle(shuffled, random);
@@ -124,11 +169,17 @@ final class MemberStepTest {
         dead.forEach(joining::remove);
         for (int steps = 0; steps < 50; steps++) {
             MemberStep step = next(wanted);
+            boolean mustSurvive = votersSurviveRegion() && survivesRegion(wanted);
             switch (step) {
                 case MemberStep.AddLearners add -> learners.addAll(add.replicas());
                 case MemberStep.RemoveLearners remove -> learners.removeAll(remove.replicas());
                 case MemberStep.AddVoter add -> voters.add(add.replica());
                 case MemberStep.RemoveVoter remove -> voters.remove(remove.replica());
+                case MemberStep.ReplaceVoters replace -> {
+                    voters.addAll(replace.newcomers());
+                    voters.removeAll(replace.leaving());
+                    leader = voters.contains(leader) ? leader : alive().getFirst();
+                }
                 case MemberStep.TransferLeadership over ->
                     leader = alive().stream()
                             .filter(voter -> over.nodes().contains(voter.getIp()))
@@ -139,6 +190,7 @@ final class MemberStepTest {
                 }
             }
             assertThat(2 * alive().size()).as("after %s", step).isGreaterThan(voters.size());
+            assertThat(votersSurviveRegion() || !mustSurvive).as("after %s", step).isTrue();
             assertThat(voters).contains(leader).noneMatch(learners::contains);
         }
         throw new AssertionError("the steps never end");

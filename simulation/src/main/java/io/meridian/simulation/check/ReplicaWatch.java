@@ -68,6 +68,9 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final Map<Integer, Long> unservedSinceNanos = new HashMap<>();
     // The threads whose current entry completes a database's restore.
     private final Set<Thread> restoring = new HashSet<>();
+
+    /** The JRaft nodes whose last configuration as leader was a joint one. */
+    private final Set<Object> changingVoters = new HashSet<>();
     private final List<Long> moveStepsNanos = new ArrayList<>();
     private Optional<String> lastSource = Optional.empty();
     private boolean allowsLongSwitches;
@@ -154,6 +157,12 @@ public final class ReplicaWatch implements Hooks.Observer {
                 case REPAIRING -> {
                     repairedChunks++;
                     scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
+                }
+                case CONFIGURED -> {
+                    boolean isJoint = arguments[1] != null;
+                    if (isJoint ? changingVoters.add(target) : changingVoters.remove(target)) {
+                        signals.fire(Trigger.VOTERS_CHANGING, node);
+                    }
                 }
                 case ELECTED -> {
                     leaders.put((String) APPLIER_GROUP.get((Applier) target), node);

@@ -17,6 +17,7 @@ public enum Probe {
     RESTORE_ADVANCED("io/meridian/engine/part/RestoreLocks", "put"),
     LOG_FROZEN("io/meridian/store/membership/Members", "freezeLog"),
     REPAIRING("io/meridian/store/segment/repair/ReplicaRepair", "beforeChunk"),
+    CONFIGURED("com/alipay/sofa/jraft/core/NodeImpl", "unsafeApplyConfiguration"),
     ELECTED("io/meridian/store/raft/Applier", "onLeaderStart"),
     SNAPSHOT_BEGUN("io/meridian/store/raft/Applier", "onSnapshotSave"),
     SNAPSHOT_REQUESTED("com/alipay/sofa/jraft/storage/snapshot/SnapshotExecutorImpl", "registerDownloadingSnapshot");

@@ -13,6 +13,8 @@ public enum Action {
     CANCEL_MOVE(Kind.TOPOLOGY_CHANGE),
     /** Adds, removes, promotes or demotes a node, spreads voters, adds a group, or limits replicas. */
     CHANGE_MEMBERS(Kind.TOPOLOGY_CHANGE),
+    /** Gives some or all votes of a database's group, if it survives a region, to other nodes of the same regions. */
+    REPLACE_VOTERS(Kind.TOPOLOGY_CHANGE),
     SWITCHOVER(Kind.TOPOLOGY_CHANGE),
     /** Changes the regions of a managed database. */
     RELOCATE(Kind.OPERATION),

@@ -129,7 +129,7 @@ public final class RandomPlans {
     public static Plan of(long seed) {
         RandomPlans plans = new RandomPlans(seed);
         return switch (Math.floorMod(seed, 16)) {
-            case 11 -> plans.drawOutage();
+            case 11 -> Math.floorMod(seed, 32) == 11 ? plans.drawOutage() : plans.drawOutageOfReplacement();
             case 1, 9 -> plans.drawFailoverOfMove();
             case 3 -> plans.drawRestoreOfMove();
             case 5, 13 -> plans.drawSplitBrain();
@@ -198,6 +198,13 @@ public final class RandomPlans {
                 Trigger.IDLE,
                 upTo(10_000),
                 oneOf(List.of(Action.REGION_OUTAGE, Action.CHANGE_SURVIVAL, Action.FAILOVER, Action.CHANGE_MEMBERS))));
+        return planOf(actions());
+    }
+
+    /** A replacement of voters, and an outage of a region in one of its states. */
+    private Plan drawOutageOfReplacement() {
+        steps.add(step(Trigger.IDLE, upTo(1_000), Action.REPLACE_VOTERS));
+        steps.add(step(Trigger.VOTERS_CHANGING, upTo(400), Action.REGION_OUTAGE));
         return planOf(actions());
     }
 
@@ -356,6 +363,7 @@ public final class RandomPlans {
                             Trigger.LOG_FROZEN, Trigger.EPOCH_BEGUN, Trigger.EPOCH_BEGUN, Trigger.TOPOLOGY_CHANGED));
                 case CHANGE_MEMBERS, SWITCHOVER, CREATE ->
                     likely.addAll(List.of(Trigger.TOPOLOGY_CHANGED, Trigger.ELECTED));
+                case REPLACE_VOTERS -> likely.addAll(Collections.nCopies(4, Trigger.VOTERS_CHANGING));
                 case CRASH, RESTART, POWER_LOSS, RESTORE_CLUSTER -> likely.add(Trigger.ELECTED);
                 case LOST_DISK -> likely.add(Trigger.SNAPSHOT_REQUESTED);
                 case BACK_UP_DATABASE, RESTORE_DATABASE -> likely.addAll(Collections.nCopies(4, Trigger.BACKUP_OPENED));
@@ -408,6 +416,10 @@ public final class RandomPlans {
                 || actions.contains(Action.DAMAGED_SLEEP_FILE)
                 || actions.contains(Action.DAMAGED_COLD_FILE)
                 || random.nextInt(3) == 0;
+        if (actions.contains(Action.REPLACE_VOTERS)) {
+            // Each leaves a node without a vote.
+            return shapeOf(oneOf(needsVoters ? List.of(List.of(3, 1, 1), List.of(3, 2, 1)) : List.of(List.of(2, 1, 1), List.of(1, 2, 2))));
+        }
         if (isAboutSurvival()) {
             return shapeOf(oneOf(
                     needsVoters
@@ -418,7 +430,7 @@ public final class RandomPlans {
     }
 
     private boolean isAboutSurvival() {
-        return actions().contains(Action.CHANGE_SURVIVAL) || actions().contains(Action.REGION_OUTAGE);
+        return Stream.of(Action.CHANGE_SURVIVAL, Action.REPLACE_VOTERS, Action.REGION_OUTAGE).anyMatch(actions()::contains);
     }
 
     private Shape shapeOf(List<Integer> nodes) {

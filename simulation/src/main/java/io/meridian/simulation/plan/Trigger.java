@@ -15,6 +15,8 @@ public enum Trigger {
     /** A group begins to delete its old keys. */
     SWEEPING,
     TOPOLOGY_CHANGED,
+    /** A leader appends the joint configuration of a change of voters, or the one that follows it. */
+    VOTERS_CHANGING,
     /** A failover has frozen a log, and is about to record its end. */
     LOG_FROZEN,
     /** A group continues after a failover. */
@@ -36,6 +38,7 @@ public enum Trigger {
                         switch (this) {
                             case FILE_CHANGING -> choice % 2 == 0 ? 30 : 400;
                             case BACKUP_OPENED -> 3;
+ case VOTERS_CHANGING -> 2;
                             default -> 1;
                         });
     }

@@ -3,6 +3,7 @@ package io.meridian.simulation.step;
 
 import io.meridian.chaos.client.Answer;
 import io.meridian.metadata.Group;
+import io.meridian.metadata.Topology;
 import io.meridian.metadata.VoterSpread;
 import io.meridian.simulation.check.Activities;
 import io.meridian.simulation.check.Activities.Effect;
@@ -58,11 +59,17 @@ record OutageStep(Plan plan, Cluster cluster, Activities activities, Faults faul
     /** Empty unless the database must survive the outage. */
     private Optional<Group> spreadGroupOf(Attempt attempt) {
         return cluster.topology()
-                .filter(now -> !now.isChanging() && now.move().isEmpty())
+                .filter(now -> (!now.isChanging() || isReplacingVoters(now)) && now.move().isEmpty())
                 .filter(_ -> HINDERING.stream().noneMatch(plan::has)
                         && !activities.hasFaultsOutside(attempt.target().region(), 0))
                 .flatMap(now -> cluster.groupOf(attempt.database())
                         .filter(group -> group.survivesRegion() && VoterSpread.isSpread(group, now)));
+    }
+
+    /** Whether the change in progress moves votes within their regions, so that a spread group was spread before. */
+    private boolean isReplacingVoters(Topology now) {
+        String kind = now.record().getChange().getKey().getKind();
+        return kind.equals("MOVE_REPLICA") || (kind.equals("SET_VOTERS") && !plan.has(Action.CHANGE_MEMBERS));
     }
 
     private boolean takesWrite(Database database, Machine node) {

@@ -252,6 +252,7 @@ public final class Steps {
             case PLACE_PREFIX -> topology.placePrefix(attempt);
             case CANCEL_MOVE -> topology.cancelMove(attempt);
             case CHANGE_MEMBERS -> topology.changeMembers(attempt);
+            case REPLACE_VOTERS -> topology.replaceVoters(attempt);
             case REBALANCE -> topology.rebalance(attempt);
             case SWITCHOVER -> topology.switchOver(attempt);
             case CHANGE_SURVIVAL -> managed.changeSurvival(attempt);

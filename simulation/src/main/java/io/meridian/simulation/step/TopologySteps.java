@@ -4,6 +4,7 @@ package io.meridian.simulation.step;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.VoteBalancer;
+import io.meridian.metadata.VoterSpread;
 import io.meridian.simulation.check.Activities;
 import io.meridian.simulation.check.Activities.Effect;
 import io.meridian.simulation.cluster.Cluster;
@@ -15,6 +16,8 @@ import io.meridian.simulation.operator.Admin;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Trigger;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -175,15 +178,52 @@ final class TopologySteps {
         return reply.effect();
     }
 
+    Effect replaceVoters(Attempt attempt) {
+        var _ = cluster.scheduler().await(() -> settledSpreadGroupOf(attempt).isPresent(), PATIENCE);
+        Group group = settledSpreadGroupOf(attempt).orElse(null);
+        if (group == null) {
+            return Effect.NONE;
+        }
+        List<Machine> voters = new ArrayList<>(
+                group.voters().stream().map(voter -> cluster.machine(voter.name())).toList());
+        List<Machine> spare = new ArrayList<>(cluster.serving().stream()
+                .filter(node -> cluster.isMember(node) && !voters.contains(node))
+                .toList());
+        Collections.shuffle(spare, attempt.random());
+        List<Machine> staying = new ArrayList<>(voters);
+        int countMax = attempt.oneOf(List.of(1, 1, voters.size()));
+        for (Machine newcomer : spare) {
+            attempt.anyOf(staying.stream().filter(voter -> voter.region().equals(newcomer.region())))
+                    .filter(_ -> voters.size() - staying.size() < countMax)
+                    .ifPresent(leaving -> {
+                        staying.remove(leaving);
+                        voters.set(voters.indexOf(leaving), newcomer);
+                    });
+        }
+        return staying.equals(voters) ? Effect.NONE : setVoters(attempt, group, voters.stream());
+    }
+
+    private Optional<Group> settledSpreadGroupOf(Attempt attempt) {
+        return cluster.topology()
+                .filter(now -> !now.isChanging() && now.move().isEmpty())
+                .flatMap(now -> cluster.groupOf(attempt.database()).filter(group -> VoterSpread.isSpread(group, now)));
+    }
+
+    private Effect setVoters(Attempt attempt, Group group, Stream<Machine> voters) {
+        return run(
+                attempt,
+                "set-voters group=" + group.id()
+                        + voters.map(machine -> " voter=" + machine).collect(Collectors.joining()));
+    }
+
     /** One voter in each region. */
     private Effect spreadVoters(Attempt attempt) {
-        String voters = cluster.regions().stream()
+        List<Machine> voters = cluster.regions().stream()
                 .flatMap(region ->
                         attempt.anyOf(cluster.machinesOf(region).stream().filter(cluster::isMember)).stream())
-                .map(machine -> " voter=" + machine)
-                .collect(Collectors.joining());
+                .toList();
         return attempt.anyOf(groups())
-                .map(group -> run(attempt, "set-voters group=" + group.id() + voters))
+                .map(group -> setVoters(attempt, group, voters.stream()))
                 .orElse(Effect.NONE);
     }
 }

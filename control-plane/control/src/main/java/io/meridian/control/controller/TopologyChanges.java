@@ -2,6 +2,7 @@
 package io.meridian.control.controller;
 
 import io.meridian.control.operation.Outcome;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeAddress;
@@ -235,8 +236,13 @@ record TopologyChanges(MetadataLoader loader) {
                 requireMajority(group, replicaReports, changeRequest);
                 requireBootstrapPossible(group, next, replicaReports);
             }
+            Optional<String> risk = riskOfSingleSteps(next, replicaReports);
+            if (risk.isPresent() && changeRequest.run().startsWith(AUTOMATIC_RUN)) {
+                throw new RefusedException(
+                        risk.get() + ". Complete the upgrade, or accept the risk with 'admin set-voters'");
+            }
             return changeRequest.isDryRun()
-                    ? Outcome.done("this would " + changeRequest.description() + warnings(now, next))
+                    ? Outcome.done("this would " + changeRequest.description() + warnings(now, next) + risk.map("\n"::concat).orElse(""))
                             .with(replicaReports.table(next))
                     : propose(next, replicaReports);
         } catch (RefusedException refused) {
@@ -340,6 +346,31 @@ record TopologyChanges(MetadataLoader loader) {
                 return Optional.of("node " + node.id() + " would hold " + bytes + " bytes in the groups "
                         + groups.stream().map(Group::id).toList() + ", but its limit is " + bytesMax
                         + ": first add a node, raise limits.maxmemory, or remove keys");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Describes a group that survives a region before and after a change, but might not during it: a leader of a
+     * version before 0.5.0 changes one voter at a time. That is safe only if it replaces one voter that is down.
+     */
+    static Optional<String> riskOfSingleSteps(Topology next, ReplicaReports reports) {
+        Topology now = reports.topology();
+        for (Group after : next.groups()) {
+            Group before = now.findGroup(after.id()).orElse(null);
+            if (before == null
+                    || !VoterSpread.isSpread(before, now)
+                    || !VoterSpread.isSpread(after, next)
+                    || reports.of(before).anyMatch(report -> report.getFeatureLevel() >= FeatureLevels.LEVEL_5)) {
+                continue;
+            }
+            long added = after.voters().stream().filter(voter -> !before.isVoter(voter)).count();
+            List<NodeId> leaving = before.voters().stream().filter(voter -> !after.isVoter(voter)).toList();
+            boolean replacesLostVoter = added == 1 && leaving.size() == 1 && !reports.responds(leaving.getFirst());
+            if (added + leaving.size() > 1 && !replacesLostVoter) {
+                return Optional.of("group " + after.id() + " is below feature level 5, so the loss of a region may "
+                        + "stop it while its voters change");
             }
         }
         return Optional.empty();

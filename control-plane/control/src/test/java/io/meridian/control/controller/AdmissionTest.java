@@ -10,16 +10,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.LayoutRecord;
 import io.meridian.proto.MoveRecord;
+import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.RestoredGroup;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
@@ -77,6 +81,38 @@ class AdmissionTest {
                 "may have a later copy",
                 MOVE_DATABASE,
                 MOVE_PREFIX);
+    }
+
+    @Test
+    void aChangeThatAnEarlierVersionWouldMakeInUnsafeStepsIsRecognized() throws RefusedException {
+        Topology regions =
+                new Topology("test", List.of(region("ap", "a1", "a2"), region("eu", "b1", "b2"), region("us", "c")));
+        Topology spread = withVoters(regions, "a1", "b1", "c");
+        Topology replaced = withVoters(spread, "a2", "b1", "c");
+
+        assertThat(risk(spread, replaced, 4, "a1", "b1")).contains("ap/0 is below feature level 5");
+        assertThat(risk(spread, withVoters(spread, "a1", "a2", "b1", "b2", "c"), 4, "a1"))
+                .isNotEmpty();
+        assertThat(risk(spread, replaced, 5, "a1", "b1")).isEmpty();
+        assertThat(risk(spread, replaced, 4, "b1")).as("the voter is down").isEmpty();
+        assertThat(risk(regions, spread, 4, "a1")).as("it survives no region yet").isEmpty();
+    }
+
+    private static Topology withVoters(Topology before, String... voters) throws RefusedException {
+        TopologyEdit edit = new TopologyEdit(before);
+        edit.setVoters(GroupId.parse("ap/0"), Stream.of(voters).map(NodeId::new).toList());
+        return edit.now();
+    }
+
+    private static String risk(Topology now, Topology next, int level, String... responding) {
+        List<ReplicaReport> report = List.of(ReplicaReport.newBuilder()
+                .setGroup("ap/0")
+                .setFeatureLevel(level)
+                .build());
+        Map<NodeId, List<ReplicaReport>> reports =
+                Stream.of(responding).collect(Collectors.toMap(NodeId::new, _ -> report));
+        return TopologyChanges.riskOfSingleSteps(next, new ReplicaReports(now, reports))
+                .orElse("");
     }
 
     private ReplicaReports restored(String group) {
