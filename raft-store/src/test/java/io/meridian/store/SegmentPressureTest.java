@@ -12,6 +12,8 @@ import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.model.Topic;
+import io.meridian.proto.Epoch;
+import io.meridian.proto.Lineage;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.SmallDisk;
@@ -62,6 +64,48 @@ final class SegmentPressureTest {
 
     private static void awaitStall(Store store) {
         Await.until("the replica waits", () -> store.context().disk().isFull());
+    }
+
+    /** One thread restarts Raft for all groups of a node, and Raft's shutdown waits for the applier. */
+    @Test
+    void anApplierThatWaitsForTheDiskDelaysNoFailoverAtItsNode() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("x"))) {
+            Store store = cluster.store("a");
+            Membership alone = new Membership("other/0", List.of("a"), List.of());
+            Replica other = store.start(alone, Optional.empty());
+            TestClient.untilApplied(() -> other, new TestClient().batch("SET k v"));
+            Path blocker = block(cluster, "a");
+            var _ = new TestClient().send(cluster.nodes.replica("a"), "TOPIC.ADD " + TopicCluster.TOPIC + " stalled");
+            awaitStall(store);
+            Replica stalled = cluster.nodes.replica("a");
+            Replica copy = cluster.nodes.replica("x");
+            Await.until("x has the entry", () -> copy.raft().getLastLogIndex() == stalled.raft().getLastLogIndex());
+            assertThat(stalled.members().report(false).getIsShortOfSpace()).isTrue();
+
+            cluster.nodes.want(List.of("x"), epochFrom("x", copy));
+            Await.until("x leads the new epoch", copy::isLeader);
+            Lineage failedOver = alone.lineage().toBuilder()
+                    .setHasBegun(true)
+                    .setEpoch(epochFrom("a", other))
+                    .build();
+            other.members().setDesired(new Membership("other/0", List.of("a"), List.of(), 1, failedOver), Optional.empty());
+
+            Await.until("the other group leads its new epoch", () -> other.epoch() == 1 && other.isLeader());
+            Await.until("the stalled replica enters its new epoch", () -> stalled.epoch() == 1);
+            Files.delete(blocker);
+            cluster.produce("later", 0, 1);
+            cluster.awaitMissing("a");
+            cluster.nodes.awaitEqualDigests();
+            assertThat(TopicCluster.fetch(store, cluster.segments().getFirst(), 0)).contains("stalled");
+        }
+    }
+
+    static Epoch epochFrom(String source, Replica replica) {
+        return Epoch.newBuilder()
+                .setNumber(1)
+                .setSource(source)
+                .addAllTerms(replica.members().report(true).getTermsList())
+                .build();
     }
 
     /** Makes a new change feed write this many MiB, with commands that take almost no log. */

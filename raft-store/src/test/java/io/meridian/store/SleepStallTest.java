@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,24 @@ final class SleepStallTest {
 
             assertThat(cluster.run(1, "INCR n")).containsExactly(Reply.ONE);
             assertThat(store.sleep().stallReason()).isEmpty();
+            for (int database = 2; database <= DATABASES; database++) {
+                assertThat(store.keyCount(database)).isEqualTo(KEYS);
+            }
+        }
+    }
+
+    @Test
+    void itEntersAFailoversEpochMeanwhileAndLosesNothing() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 400);
+                SleepingCluster cluster = SleepingCluster.of(disk.folder(), "a")) {
+            Store store = restartAndStall(cluster, disk);
+            Replica stalled = cluster.nodes.replica("a");
+
+            cluster.nodes.want(List.of("a"), SegmentPressureTest.epochFrom("a", stalled));
+
+            Await.until("it enters the epoch", () -> stalled.epoch() == 1);
+            disk.free();
+            assertThat(cluster.run(1, "INCR n")).containsExactly(Reply.ONE);
             for (int database = 2; database <= DATABASES; database++) {
                 assertThat(store.keyCount(database)).isEqualTo(KEYS);
             }

@@ -221,9 +221,8 @@ public final class Applier extends StateMachineAdapter {
             try {
                 effects = apply(entries.getIndex(), entries.getData(), proposal);
             } catch (Throwable broken) { // Whatever was thrown, the entry must not count as applied.
-                // A pause ends the retries of a segment write. It drops the state, so the entry is applied again.
-                boolean isDeferred = broken instanceof IOException && state.isPaused();
-                if (!isDeferred && !recoverFrom(broken, entries.getIndex())) {
+                // A pause ends any wait for the disk. It drops the state, so the entry is applied again.
+                if (!state.isPaused() && !recoverFrom(broken, entries.getIndex())) {
                     lacksFile = broken instanceof WakeException || broken instanceof ColdValueException;
                     String what = broken instanceof NewerVersionException || lacksFile
                             ? broken.getMessage()

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -58,6 +59,9 @@ public final class RaftMember implements Supplier<Node> {
 
     /** Enough for a vote, and for the zeros that the log preallocates with its first entry. */
     private static final long START_BYTES_MIN = 2 << 20;
+
+    /** How long a restart waits for the applier on a full disk. */
+    private static final long STOP_MILLIS = 1_000;
 
     private final String group;
     private final StoreTuning tuning;
@@ -406,7 +410,8 @@ public final class RaftMember implements Supplier<Node> {
     }
 
     /**
-     * Stops Raft, changes the replica's files and starts Raft again. The applied state is kept and stays readable.
+     * Stops Raft, changes the replica's files and starts Raft again. The applied state is kept and stays readable,
+     * unless the applier is waiting for disk space.
      *
      * @return false, with nothing changed, if the replica is closed, paused or stopped
      * @throws IOException if the change fails; Raft is then stopped, and may be started again
@@ -418,8 +423,7 @@ public final class RaftMember implements Supplier<Node> {
                 return false;
             }
             if (isStarted) {
-                stopForRestart();
-                applier.resume();
+                stopWithoutAwaitingSpace();
             }
             change.make();
             start();
@@ -427,6 +431,36 @@ public final class RaftMember implements Supplier<Node> {
         } finally {
             lifecycle.unlock();
         }
+    }
+
+    /**
+     * Raft's shutdown waits for the applier, and the node's other groups wait for this thread. An applier that lacks
+     * disk space is therefore paused: its state is dropped, and the next start applies its entry again.
+     */
+    private void stopWithoutAwaitingSpace() {
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(
+                this::stopForRestart,
+                task -> Thread.ofPlatform().daemon().name("meridian-store-restart").start(task));
+        boolean hasPaused = false;
+        while (!hasPaused && !endsSoon(stopped)) {
+            hasPaused = disk.isFull() && !state.isPaused();
+        }
+        if (hasPaused) {
+            LOG.warn("group {} must restart its replica, which is waiting for disk space: it will be reloaded", group);
+            state.setPaused(true);
+            state.walks().cancel("the replica restarts");
+            stopped.join();
+            applier.unload();
+            state.setPaused(false);
+        } else {
+            applier.resume();
+        }
+    }
+
+    private static boolean endsSoon(CompletableFuture<Void> stopped) {
+        return stopped.thenApply(_ -> true)
+                .completeOnTimeout(false, STOP_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** Stops Raft and drops the state of a paused replica. {@link #start} reloads it after the pause. */

@@ -414,7 +414,7 @@ public final class SleepScheduler {
      * caller must hold no group's lock.
      *
      * @param isRequired whether a committed entry needs it, and the caller is the replica's applier. It then waits
-     *     while the heap has no room and the disk none either, and is refused only if the replica is closed
+     *     while the heap has no room and the disk none either, and is refused only if the replica is stopped
      */
     boolean reserve(long bytes, boolean isRequired, ReplicaSleep replica) {
         if (!isRequired) {
@@ -449,6 +449,9 @@ public final class SleepScheduler {
                 if (fits || (fitsHeap && (isAlone || isRequired))) {
                     reservedBytes.addAndGet(bytes);
                     return true;
+                }
+                if (replica.isStopped() && !fitsHeap) {
+                    return false;
                 }
                 if ((isAlone && !(isRequired && hasFailed)) || replica.isStopped()) {
                     reservedBytes.addAndGet(isRequired ? bytes : 0);

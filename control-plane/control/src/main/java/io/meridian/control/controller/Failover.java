@@ -147,6 +147,7 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                                 + warnings(preview, lost, replicaReports, loader.memoryBytesMax())
                                 + lines(lost.stream()
                                         .flatMap(group -> missingSegments(preview, group, replicaReports).stream()))
+                                + lines(lost.stream().flatMap(group -> fullSource(preview, group, replicaReports).stream()))
                                 + lines(isMetadataLost ? silentRegions(replicaReports) : Stream.empty())
                                 + lines(new MoveRisks(preview, lost, replicaReports).of(databases).stream()))
                         .with(losses);
@@ -274,6 +275,13 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                                 + " OTHERS STILL ACCEPT ITS WRITES, and a failover loses them"));
     }
 
+    private static Optional<String> fullSource(Topology next, Group group, ReplicaReports replicaReports) {
+        return Optional.of(new NodeId(next.group(group.id()).lineage().getEpoch().getSource()))
+                .filter(replicaReports::isShortOfSpace)
+                .map(source -> "warning: the source of group " + group.id() + ", node " + source
+                        + ", is short of disk space, and the group may get no leader until you free some");
+    }
+
     /** A replica can have the whole log and still lack segments of topics, after a snapshot install or a move. */
     private static Optional<String> missingSegments(Topology next, Group group, ReplicaReports replicaReports) {
         Map<NodeId, ReplicaReport> copies = copiesOf(group, replicaReports);
@@ -368,12 +376,13 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
             Group group, RegionId to, long nowMillis, ReplicaReports replicaReports, TopologyEdit edit, Table losses)
             throws RefusedException {
         Map<NodeId, ReplicaReport> copies = copiesOf(group, replicaReports);
-        // The most up-to-date log, as in an election (Raft §5.4.1); on a tie, one that is already in the new home
-        // region.
+        // The most up-to-date log, as in an election (Raft §5.4.1); on a tie, one that has disk space, and then one that
+        // is already in the new home region.
         Map.Entry<NodeId, ReplicaReport> best = copies.entrySet().stream()
                 .max(Comparator.<Map.Entry<NodeId, ReplicaReport>>comparingLong(
                                 copy -> copy.getValue().getTerms(0).getTerm())
                         .thenComparingLong(copy -> copy.getValue().getTerms(0).getIndex())
+                        .thenComparing(copy -> !copy.getValue().getIsShortOfSpace())
                         .thenComparing(copy -> replicaReports
                                 .topology()
                                 .regionOf(copy.getKey().name())
@@ -381,7 +390,7 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 .orElseThrow(() -> new RefusedException("no responding node has a replica of group " + group.id()
                         + " to continue from: wait for its voters, or restore a backup"));
         List<TermEnd> terms = best.getValue().getTermsList();
-        edit.moveHome(group.id(), to, node -> replicaReports.responds(node) && !replicaReports.hasFailed(node, group));
+        moveHome(group, to, replicaReports, edit);
         // An earlier version reports no level, and would follow a missed move.
         boolean isAtLevel4 = best.getValue().getFeatureLevel() >= FeatureLevels.LEVEL_4
                 && copies.values().stream().allMatch(copy -> copy.getFeatureLevel() > 0);
@@ -414,6 +423,17 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                         .min()
                         .orElseThrow()),
                 seconds(min(replicaReports, group, ReplicaReport::getLeaderSilenceMillis)));
+    }
+
+    /** Leaves out nodes that are short of disk space if enough others remain: the source would wait for them. */
+    private static void moveHome(Group group, RegionId to, ReplicaReports reports, TopologyEdit edit)
+            throws RefusedException {
+        Predicate<NodeId> isUsable = node -> reports.responds(node) && !reports.hasFailed(node, group);
+        try {
+            edit.moveHome(group.id(), to, isUsable.and(node -> !reports.isShortOfSpace(node)));
+        } catch (RefusedException _) {
+            edit.moveHome(group.id(), to, isUsable);
+        }
     }
 
     /** The replicas that a group could continue from. Empty unless the reports have terms. */

@@ -127,6 +127,10 @@ record ReplicaReports(
         return of(node, group).filter(ReplicaReport::getHasFailed).isPresent();
     }
 
+    boolean isShortOfSpace(NodeId node) {
+        return reports.getOrDefault(node, List.of()).stream().anyMatch(ReplicaReport::getIsShortOfSpace);
+    }
+
     /** The report on a node's replica, unless the replica is in another epoch than the group. */
     Optional<ReplicaReport> of(NodeId node, Group group) {
         return reports.getOrDefault(node, List.of()).stream()

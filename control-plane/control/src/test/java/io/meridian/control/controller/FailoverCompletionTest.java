@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.control.operation.Table;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.ChangeCompletion;
+import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeAddress;
@@ -142,6 +143,32 @@ final class FailoverCompletionTest {
 
         assertThat(edit.now().group(LOST).voters()).containsExactlyInAnyOrder(new NodeId("b"), new NodeId("c"));
         assertThat(losses.text()).contains("3600");
+    }
+
+    @Test
+    void aNodeThatIsShortOfSpaceBecomesTheSourceOrAVoterOnlyIfItMust() throws Exception {
+        Topology seed = new Topology("test", List.of(region("ap", "a", "b", "c"), region("us", "x")));
+        NodeId a = new NodeId("a");
+        NodeId b = new NodeId("b");
+        NodeId c = new NodeId("c");
+        List<ReplicaReport> roomy = List.of(sourceAt(5, 5).build());
+        List<ReplicaReport> full = List.of(sourceAt(5, 5).setIsShortOfSpace(true).build());
+        List<ReplicaReport> fullAndAhead = List.of(sourceAt(6, 5).setIsShortOfSpace(true).build());
+
+        Group spared = failedOver(seed, Map.of(a, full, b, roomy, c, roomy));
+        Group needed = failedOver(seed, Map.of(a, roomy, b, full, c, fullAndAhead));
+
+        assertThat(spared.voters()).containsExactlyInAnyOrder(b, c);
+        assertThat(spared.lineage().getEpoch().getSource()).isNotEqualTo("a");
+        assertThat(needed.voters()).hasSize(3);
+        assertThat(needed.lineage().getEpoch().getSource()).isEqualTo("c");
+    }
+
+    private static Group failedOver(Topology before, Map<NodeId, List<ReplicaReport>> reports) throws RefusedException {
+        TopologyEdit edit = new TopologyEdit(before);
+        Table losses = new Table("group", "source", "entry", "missing", "whole", "heard");
+        Failover.plan(before.group(LOST), new RegionId("ap"), 0, new ReplicaReports(before, reports), edit, losses);
+        return edit.now().group(LOST);
     }
 
     private static ReplicaReport.Builder sourceAt(long index, int level) {
