@@ -24,13 +24,6 @@ record ReplaceCall(PeerIdentity self, PeerChannels channels, Replica replica) {
 
     /** Returns the replacement's progress; blocks for a few seconds at most. */
     Replacement replace(String node, boolean isDryRun) {
-        if (replica.membership().voters().size() == 1) {
-            return new Replacement(
-                    replica.group(),
-                    State.REFUSED,
-                    "node " + node + " is its only voter, so no other can readmit it: if its disk is lost, "
-                            + "its /readyz says what to do");
-        }
         String leader = replica.reportedLeader();
         if (leader.isEmpty() || replica.isLeader()) {
             CompletableFuture<Replacement> answer = new CompletableFuture<>();

@@ -51,7 +51,6 @@ public final class Bootstrap implements JoinClient.Listener {
     private final LearnerCopies copies;
     private final AtomicInteger declined = new AtomicInteger();
     private final boolean isSoleVoter;
-    // Whether this is a sole voter that has lost its disk, so that no one can readmit it.
     private volatile boolean isLost;
 
     /**
@@ -104,18 +103,19 @@ public final class Bootstrap implements JoinClient.Listener {
         return state.get();
     }
 
+    /** Whether this is a sole voter that has lost its disk. */
+    boolean isLost() {
+        return isLost;
+    }
+
     /** Why the voter may not start yet, for the operator; empty if it may. */
     Optional<String> degradation() {
-        if (isLost) {
-            return Optional.of("has lost its disk, and was the only voter: put its data directory back as it "
-                    + "was when the node stopped, not an older copy; or, " + howToBootstrapAgain("each other node"));
-        }
         List<String> holders = holders();
         if (!holders.isEmpty()) {
             return Optional.of("has lost its disk, as have all voters. These nodes have a copy: "
                     + String.join(", ", holders) + ". 'bin/meridian admin failover --group " + group
                     + " --to REGION' continues from the best one. Or put the data directories back; or, "
-                    + howToBootstrapAgain("each of those nodes"));
+                    + howToBootstrapAgain());
         }
         Optional<String> difference = mismatches.values().stream().sorted().findFirst();
         if (difference.isPresent()) {
@@ -143,8 +143,8 @@ public final class Bootstrap implements JoinClient.Listener {
                         + String.join(", ", missing));
     }
 
-    private String howToBootstrapAgain(String nodes) {
-        return "to bootstrap again without the acknowledged writes, do this on " + nodes
+    private String howToBootstrapAgain() {
+        return "to bootstrap again without the acknowledged writes, do this on each of those nodes"
                 + ", one at a time, waiting for /readyz to pass on each: stop it, move the folder store/groups/"
                 + configuration.desired().raftName() + " out of its data directory, and start it again";
     }
@@ -261,11 +261,11 @@ public final class Bootstrap implements JoinClient.Listener {
         if (!isLost) {
             isLost = true;
             LOG.error(
-                    "group {}: node {} remembers another replica on node {}, which {}",
+                    "group {}: node {} remembers another replica on node {}, the only voter: its disk was lost. "
+                            + "Its /readyz says how to continue",
                     group,
                     learner,
-                    self,
-                    degradation().orElse(""));
+                    self);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.RaftConfiguration;
+import io.meridian.store.transport.PeerRegions;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class GroupJoin {
     private static final long STALE_NANOS = 3_000_000_000L;
 
     private final PeerIdentity self;
+    private final PeerRegions regions;
     private final JoinClient joinClient;
     private final Bootstrap bootstrap;
     private final String group;
@@ -65,6 +67,7 @@ public final class GroupJoin {
             LearnerCopies copies,
             Consumer<String> whenReplaced) {
         this.self = context.transport().self();
+        this.regions = context.transport().regions();
         this.joinClient =
                 new JoinClient(self, context.channels(), context.polls(), configuration, folder, context.clock());
         Membership membership = configuration.desired();
@@ -125,19 +128,19 @@ public final class GroupJoin {
                     + "other voters cannot run, 'bin/meridian admin failover --group " + group
                     + " --to REGION' continues from the best copy");
         }
+        Membership wanted = configuration.desired();
+        if (wanted.voters().equals(List.of(self.node())) && leader.isEmpty()) {
+            if (isLockedOut || (bootstrap.isLost() && !mayParticipate())) {
+                return Optional.of("has lost its disk, and was the only voter: " + SoleVoterAdvice.of(wanted, regions));
+            }
+            if (wanted.lineage().getHasBegun() && folder.directoryId() != 0 && !hasJoined && !freshness.isKnown()) {
+                return Optional.of("is the only voter, and is not the leader. If it has lost its disk, "
+                        + SoleVoterAdvice.of(wanted, regions));
+            }
+        }
         if (isLockedOut) {
             return Optional.of("has lost its disk, and is waiting to be readmitted: run 'bin/meridian admin "
                     + "replace-node " + self.node() + "'");
-        }
-        Membership wanted = configuration.desired();
-        if (wanted.lineage().getHasBegun()
-                && wanted.voters().equals(List.of(self.node()))
-                && folder.directoryId() != 0
-                && !hasJoined
-                && !freshness.isKnown()
-                && leader.isEmpty()) {
-            return Optional.of("is the only voter, and is not the leader. If it has lost its disk, "
-                    + "'bin/meridian admin failover --group " + group + " --to REGION' continues from the best copy");
         }
         return mayParticipate() ? Optional.empty() : bootstrap.degradation();
     }
@@ -253,8 +256,8 @@ public final class GroupJoin {
                     "group {}: {} remembers another replica on node {}: its disk was lost, along "
                             + "with its votes and acknowledged entries. It stays out of the group until an "
                             + "operator readmits it as a new replica, with 'bin/meridian admin replace-node "
-                            + "{}'. If the old data directory still exists, stop the node and put that back "
-                            + "instead",
+                            + "{}' unless /readyz names another command. If the old data directory still exists, "
+                            + "stop the node and put that back instead",
                     group,
                     reporter,
                     self.node(),

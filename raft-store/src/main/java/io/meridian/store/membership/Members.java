@@ -110,7 +110,7 @@ public final class Members {
                 segments,
                 context.transport().regions(),
                 context.clock());
-        this.replacements = new Replacements(changes, raft, replica::isLeader, segments);
+        this.replacements = new Replacements(changes, raft, replica::isLeader, segments, context.transport().regions());
     }
 
     /**
@@ -224,6 +224,7 @@ public final class Members {
                 .setMemoryBytes(replica.memoryBytes())
                 .setSpillableBytes(replica.spillableBytes())
                 .setSleepingBytes(replica.sleepingBytes())
+                .setIsShortOfSpace(context.disk().isFull())
                 .setMissingSegments(repair.status().missingSegments())
                 .build();
     }

@@ -2,8 +2,11 @@
 package io.meridian.store.membership;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.meridian.store.common.Membership;
 import io.meridian.store.membership.Replacement.State;
 import io.meridian.store.raft.RaftMember;
+import io.meridian.store.transport.PeerRegions;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,11 +28,13 @@ public final class Replacements {
     private final RaftMember raft;
     private final BooleanSupplier isLeading;
     private final SegmentGuard segments;
+    private final PeerRegions regions;
 
     // By node: the commit index when an operator first asked about its voter.
     private final Map<String, Long> requiredIndexes = new ConcurrentHashMap<>();
 
-    Replacements(MemberChanges changes, RaftMember raft, BooleanSupplier isLeading, SegmentGuard segments) {
+    Replacements(MemberChanges changes, RaftMember raft, BooleanSupplier isLeading, SegmentGuard segments, PeerRegions regions) {
+        this.regions = regions;
         this.segments = segments;
         this.changes = changes;
         this.raft = raft;
@@ -64,7 +69,13 @@ public final class Replacements {
     public void replace(String name, boolean isDryRun, Consumer<Replacement> answer) {
         Optional<PeerId> voter = raft.configuration().voterOn(name);
         Optional<PeerId> newcomer = newcomerOn(name);
-        if (!isLeading.getAsBoolean()) {
+        Membership wanted = raft.configuration().desired();
+        if (!isLeading.getAsBoolean() && wanted.voters().equals(List.of(name))) {
+            answer.accept(result(
+                    State.REFUSED,
+                    "node " + name + " is its only voter, so no other can readmit it. If its disk is lost, "
+                            + SoleVoterAdvice.of(wanted, regions)));
+        } else if (!isLeading.getAsBoolean()) {
             answer.accept(result(State.UNDER_WAY, "waiting for a leader" + NEEDS_MAJORITY));
         } else if (voter.isEmpty()) {
             answer.accept(result(

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,7 +27,7 @@ public final class PeerRegions {
     private final Map<String, RemoteRegion> byName = new HashMap<>();
     private final List<Consumer<RemoteRegion>> listeners = new ArrayList<>();
     private volatile Map<String, RemoteRegion> byNode = Map.of();
-    private volatile Set<String> nodes = Set.of();
+    private volatile Map<String, String> regionsByNode = Map.of();
     private volatile boolean mayRelay;
 
     /** Another region. */
@@ -104,12 +105,17 @@ public final class PeerRegions {
         }
         this.mayRelay = mayRelay;
         byNode = far;
-        nodes = Set.copyOf(regionOfNode.keySet());
+        regionsByNode = Map.copyOf(regionOfNode);
     }
 
     /** All nodes of the cluster, including this one; empty until they are {@linkplain #set set}. */
     public Set<String> nodes() {
-        return nodes;
+        return regionsByNode.keySet();
+    }
+
+    /** The name of a node's region, if it is known. */
+    public Optional<String> regionOf(String node) {
+        return Optional.ofNullable(regionsByNode.get(node));
     }
 
     private RemoteRegion named(String region) {

@@ -190,16 +190,19 @@ public final class Discovery {
         }
         boolean isGuarded = config.join().markerFile().isPresent()
                 || config.join().bootstrapDeadline().isPresent();
+        String ifAlone = config.topology().nodes().size() == 1
+                ? ". If this was the only node and its disk is lost, see 'Restore' in docs/operations/backup.md"
+                : "";
         if (newestWithoutSelf.isEmpty() && config.join().isListed() && isGuarded) {
             return "has no data, and its 'bootstrap' settings say that the cluster exists: it is waiting for another "
                     + "node under 'regions' to respond. Check that " + config.data()
                     + " is the right directory, and is "
-                    + "mounted. Only for a cluster's first start, set MERIDIAN_INITIAL_CLUSTER_STATE=new once";
+                    + "mounted. Only for a cluster's first start, set MERIDIAN_INITIAL_CLUSTER_STATE=new once" + ifAlone;
         }
         if (newestWithoutSelf.isEmpty() && config.join().isListed()) {
             return "has no data, and 'initial-cluster-state: existing' forbids a bootstrap: it is waiting "
                     + "for another node under 'regions' to respond. List the current members there. Use 'new' "
-                    + "only for the first start of a cluster, or of one of its initial regions";
+                    + "only for the first start of a cluster, or of one of its initial regions" + ifAlone;
         }
         if (newestWithoutSelf.isEmpty()) {
             return "is not a member yet, and is waiting for a node under 'regions' that belongs to a "

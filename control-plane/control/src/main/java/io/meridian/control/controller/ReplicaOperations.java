@@ -5,6 +5,7 @@ import io.meridian.control.operation.LocalReplicasOperation;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.UnknownName;
@@ -38,11 +39,16 @@ public record ReplicaOperations(String self, Store store, Supplier<Topology> top
         if (groups.isEmpty()) {
             return Outcome.refused(whyNoVoter(name, topology.get()));
         }
-        // The operation's state is that of its least advanced group.
+        // The operation's state is that of its least advanced group. One that has no other voter needs another command,
+        // which its line names, and does not keep the node out of the others.
+        Topology now = topology.get();
         Outcome.State state = groups.stream()
+                .filter(group -> now.findGroup(GroupId.parse(group.group()))
+                        .filter(found -> found.voters().size() == 1 && group.state() == Replacement.State.REFUSED)
+                        .isEmpty())
                 .map(group -> Outcome.State.valueOf(group.state().name()))
                 .min(Comparator.naturalOrder())
-                .orElseThrow();
+                .orElse(Outcome.State.REFUSED);
         return new Outcome(
                 state,
                 groups.stream()
