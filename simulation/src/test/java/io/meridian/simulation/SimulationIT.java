@@ -115,6 +115,26 @@ class SimulationIT {
         assertThat(splits).isLessThan(5);
     }
 
+    /** Every 32nd seed draws such a plan. */
+    @Test
+    @Tag("long")
+    void aGroupSurvivesTheOutageOfARegionWhileItsVotersAreReplaced() throws IOException {
+        int survived = 0;
+        try (Worker worker = new Worker(build())) {
+            for (long seed = 27; seed < 20 * 32; seed += 32) {
+                Plan plan = RandomPlans.of(seed);
+                Report report = worker.run(plan, true);
+
+                assertThat(plan.has(Action.REPLACE_VOTERS)).isTrue();
+                assertThat(report.violated()).as("seed " + seed + ": " + report.evidence()).isNull();
+                boolean hasMet = report.timeline().stream().anyMatch(line -> line.contains("VOTERS_CHANGING fires"));
+                survived += hasMet && report.timeline().stream().anyMatch(line -> line.endsWith("ms into the outage")) ? 1 : 0;
+            }
+        }
+        System.out.println(survived + " outages met a change of voters");
+        assertThat(survived).isGreaterThan(3);
+    }
+
     @Test
     void badOptionsAndPlansAreRefusedBeforeAnythingRuns(@TempDir Path folder) throws IOException {
         Path invalid = Files.writeString(folder.resolve("plan.json"), "{\"seed\": 1}");
