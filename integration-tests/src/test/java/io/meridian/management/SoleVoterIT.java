@@ -89,8 +89,12 @@ final class SoleVoterIT {
                         && !now.isChanging()
                         && now.metadataGroup().voters().size() == (isSpread ? 3 : 1);
             });
-            Await.until("it takes a write", () -> run(cluster, lost, region, "SET k v").equals("OK"));
-            Await.until("a learner has it", () -> run(cluster, "eu-1", region, "GET k").equals("v"));
+            Await.until(
+                    "it takes a write",
+                    () -> run(cluster, lost, region, "SET k v").equals("OK"));
+            Await.until(
+                    "a learner has it",
+                    () -> run(cluster, "eu-1", region, "GET k").equals("v"));
 
             returnEmpty(cluster, lost);
 
@@ -99,13 +103,16 @@ final class SoleVoterIT {
                 assertThat(run(cluster, lost, advised(operator, lost, "replace-node")))
                         .contains(failover);
             } else {
-                assertThat(operator.refusal("eu-1", "replace-node?name=" + lost)).contains(failover);
+                assertThat(operator.refusal("eu-1", "replace-node?name=" + lost))
+                        .contains(failover);
             }
             assertThat(failover).isEqualTo("admin failover --group " + region + "/0 --to " + region);
             run(cluster, lost, failover);
 
             cluster.awaitServing();
-            Await.until("it takes writes", () -> run(cluster, lost, region, "APPEND k w").equals("2"));
+            Await.until(
+                    "it takes writes",
+                    () -> run(cluster, lost, region, "APPEND k w").equals("2"));
             assertThat(operator.read(lost, "readyz")).doesNotContain("bin/meridian");
             assertThat(run(cluster, "eu-1", "admin replace-node " + lost)).doesNotContain("failover");
         }

@@ -112,7 +112,10 @@ final class JointChangeTest {
                     () -> wanted.stream()
                             .map(cluster::replica)
                             .anyMatch(replica -> replica.isLeader()
-                                    && replica.members().report(false).getAwaits().isEmpty()));
+                                    && replica.members()
+                                            .report(false)
+                                            .getAwaits()
+                                            .isEmpty()));
             assertThat(votersOf(cluster.leader().raft())).containsExactlyInAnyOrderElementsOf(wanted);
             assertThat(new TestClient().run(cluster, "INCR n").replies()).containsExactly(Reply.Int.of(2));
             cluster.awaitEqualDigests();

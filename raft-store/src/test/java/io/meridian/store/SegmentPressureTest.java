@@ -79,7 +79,9 @@ final class SegmentPressureTest {
             awaitStall(store);
             Replica stalled = cluster.nodes.replica("a");
             Replica copy = cluster.nodes.replica("x");
-            Await.until("x has the entry", () -> copy.raft().getLastLogIndex() == stalled.raft().getLastLogIndex());
+            Await.until(
+                    "x has the entry",
+                    () -> copy.raft().getLastLogIndex() == stalled.raft().getLastLogIndex());
             assertThat(stalled.members().report(false).getIsShortOfSpace()).isTrue();
 
             cluster.nodes.want(List.of("x"), epochFrom("x", copy));
@@ -88,7 +90,8 @@ final class SegmentPressureTest {
                     .setHasBegun(true)
                     .setEpoch(epochFrom("a", other))
                     .build();
-            other.members().setDesired(new Membership("other/0", List.of("a"), List.of(), 1, failedOver), Optional.empty());
+            other.members()
+                    .setDesired(new Membership("other/0", List.of("a"), List.of(), 1, failedOver), Optional.empty());
 
             Await.until("the other group leads its new epoch", () -> other.epoch() == 1 && other.isLeader());
             Await.until("the stalled replica enters its new epoch", () -> stalled.epoch() == 1);
@@ -96,7 +99,8 @@ final class SegmentPressureTest {
             cluster.produce("later", 0, 1);
             cluster.awaitMissing("a");
             cluster.nodes.awaitEqualDigests();
-            assertThat(TopicCluster.fetch(store, cluster.segments().getFirst(), 0)).contains("stalled");
+            assertThat(TopicCluster.fetch(store, cluster.segments().getFirst(), 0))
+                    .contains("stalled");
         }
     }
 

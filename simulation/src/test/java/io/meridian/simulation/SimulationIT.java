@@ -126,9 +126,13 @@ class SimulationIT {
                 Report report = worker.run(plan, true);
 
                 assertThat(plan.has(Action.REPLACE_VOTERS)).isTrue();
-                assertThat(report.violated()).as("seed " + seed + ": " + report.evidence()).isNull();
+                assertThat(report.violated())
+                        .as("seed " + seed + ": " + report.evidence())
+                        .isNull();
                 boolean hasMet = report.timeline().stream().anyMatch(line -> line.contains("VOTERS_CHANGING fires"));
-                survived += hasMet && report.timeline().stream().anyMatch(line -> line.endsWith("ms into the outage")) ? 1 : 0;
+                survived += hasMet && report.timeline().stream().anyMatch(line -> line.endsWith("ms into the outage"))
+                        ? 1
+                        : 0;
             }
         }
         System.out.println(survived + " outages met a change of voters");

@@ -139,7 +139,9 @@ public final class MemberChanges {
         } else if (isChanging.get() && unwanted.isPresent()) {
             // JRaft waits for a voter to catch up for as long as it responds, even with a full disk.
             raft.shun(unwanted.get());
-        } else if (isChanging.get() && !newcomers.isEmpty() && newcomers.stream().allMatch(raft::hasAllEntries)) {
+        } else if (isChanging.get()
+                && !newcomers.isEmpty()
+                && newcomers.stream().allMatch(raft::hasAllEntries)) {
             // JRaft notices a catch-up only on a reply to entries, and misses a reply that arrives before it starts
             // waiting.
             proposeNoop.run();
@@ -173,7 +175,8 @@ public final class MemberChanges {
                             configuration.learners(),
                             request,
                             raft.get().listAlivePeers(),
-                            segments::awaitedForRemoval, regions::areTogether));
+                            segments::awaitedForRemoval,
+                            regions::areTogether));
         } catch (IllegalStateException noAnswer) {
             return new MemberStep.Wait("waiting for a leader that answers");
         }

@@ -154,8 +154,9 @@ sealed interface MemberStep {
     }
 
     private static MemberStep jointStep(List<String> missing, List<PeerId> leaving, LeaderView group) {
-        List<String> silent =
-                missing.stream().filter(node -> group.candidateOn(node).isEmpty()).toList();
+        List<String> silent = missing.stream()
+                .filter(node -> group.candidateOn(node).isEmpty())
+                .toList();
         if (!silent.isEmpty()) {
             return Wait.forCandidates(silent);
         }
@@ -167,8 +168,9 @@ sealed interface MemberStep {
         if (leaving.contains(group.leader()) && !staying.isEmpty()) {
             return new TransferLeadership(staying);
         }
-        List<PeerId> newcomers =
-                missing.stream().flatMap(node -> group.candidateOn(node).stream()).toList();
+        List<PeerId> newcomers = missing.stream()
+                .flatMap(node -> group.candidateOn(node).stream())
+                .toList();
         Map<Boolean, List<PeerId>> byIsLearner =
                 newcomers.stream().collect(Collectors.partitioningBy(group.learners()::contains));
         Optional<String> awaited = leaving.stream().anyMatch(group.alive()::contains)

@@ -110,7 +110,8 @@ public final class Members {
                 segments,
                 context.transport().regions(),
                 context.clock());
-        this.replacements = new Replacements(changes, raft, replica::isLeader, segments, context.transport().regions());
+        this.replacements = new Replacements(
+                changes, raft, replica::isLeader, segments, context.transport().regions());
     }
 
     /**

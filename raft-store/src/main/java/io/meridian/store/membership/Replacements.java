@@ -33,7 +33,12 @@ public final class Replacements {
     // By node: the commit index when an operator first asked about its voter.
     private final Map<String, Long> requiredIndexes = new ConcurrentHashMap<>();
 
-    Replacements(MemberChanges changes, RaftMember raft, BooleanSupplier isLeading, SegmentGuard segments, PeerRegions regions) {
+    Replacements(
+            MemberChanges changes,
+            RaftMember raft,
+            BooleanSupplier isLeading,
+            SegmentGuard segments,
+            PeerRegions regions) {
         this.regions = regions;
         this.segments = segments;
         this.changes = changes;

@@ -296,7 +296,10 @@ class NonBlockingNode extends NodeImpl {
         return voters.contains(getServerId())
                 && (members.isStable()
                         || members.getId().getIndex() <= super.getLastCommittedIndex()
-                        || 2 * members.listPeers().size() - voters.size() - members.getOldConf().size() <= 1);
+                        || 2 * members.listPeers().size()
+                                        - voters.size()
+                                        - members.getOldConf().size()
+                                <= 1);
     }
 
     /** Adds and removes voters in one joint change, and keeps the learners. */

@@ -317,7 +317,9 @@ public final class RaftMember implements Supplier<Node> {
     /** Whether the log's last configuration has exactly these voters, and is not a joint one. Takes no lock. */
     public boolean hasOnlyVoters(List<PeerId> voters) {
         ConfigurationEntry members = node.members();
-        return members != null && members.isStable() && members.getConf().getPeers().equals(voters);
+        return members != null
+                && members.isStable()
+                && members.getConf().getPeers().equals(voters);
     }
 
     /** Whether no change of members is in progress in the log, not even one that an earlier leader began. */
@@ -440,7 +442,10 @@ public final class RaftMember implements Supplier<Node> {
     private void stopWithoutAwaitingSpace() {
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(
                 this::stopForRestart,
-                task -> Thread.ofPlatform().daemon().name("meridian-store-restart").start(task));
+                task -> Thread.ofPlatform()
+                        .daemon()
+                        .name("meridian-store-restart")
+                        .start(task));
         boolean hasPaused = false;
         while (!hasPaused && !endsSoon(stopped)) {
             hasPaused = disk.isFull() && !state.isPaused();

@@ -38,7 +38,9 @@ final class MemberStepTest {
                 wanted,
                 NODES.stream().filter(node -> !wanted.contains(node)).toList());
         return MemberStep.next(
-                members, new MemberStep.LeaderView(leader, voters, learners, joining, alive(), () -> awaitedSegments, this::areTogether));
+                members,
+                new MemberStep.LeaderView(
+                        leader, voters, learners, joining, alive(), () -> awaitedSegments, this::areTogether));
     }
 
     private boolean areTogether(String one, String other) {
@@ -47,8 +49,11 @@ final class MemberStepTest {
 
     private boolean survivesRegion(List<String> nodes) {
         return nodes.stream()
-                .allMatch(lost ->
-                        2 * nodes.stream().filter(node -> areTogether(node, lost)).count() < nodes.size());
+                .allMatch(lost -> 2
+                                * nodes.stream()
+                                        .filter(node -> areTogether(node, lost))
+                                        .count()
+                        < nodes.size());
     }
 
     private boolean votersSurviveRegion() {
@@ -190,7 +195,9 @@ final class MemberStepTest {
                 }
             }
             assertThat(2 * alive().size()).as("after %s", step).isGreaterThan(voters.size());
-            assertThat(votersSurviveRegion() || !mustSurvive).as("after %s", step).isTrue();
+            assertThat(votersSurviveRegion() || !mustSurvive)
+                    .as("after %s", step)
+                    .isTrue();
             assertThat(voters).contains(leader).noneMatch(learners::contains);
         }
         throw new AssertionError("the steps never end");

@@ -71,6 +71,7 @@ public final class ReplicaWatch implements Hooks.Observer {
 
     /** The JRaft nodes whose last configuration as leader was a joint one. */
     private final Set<Object> changingVoters = new HashSet<>();
+
     private final List<Long> moveStepsNanos = new ArrayList<>();
     private Optional<String> lastSource = Optional.empty();
     private boolean allowsLongSwitches;

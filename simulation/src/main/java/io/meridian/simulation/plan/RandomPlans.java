@@ -418,7 +418,10 @@ public final class RandomPlans {
                 || random.nextInt(3) == 0;
         if (actions.contains(Action.REPLACE_VOTERS)) {
             // Each leaves a node without a vote.
-            return shapeOf(oneOf(needsVoters ? List.of(List.of(3, 1, 1), List.of(3, 2, 1)) : List.of(List.of(2, 1, 1), List.of(1, 2, 2))));
+            return shapeOf(oneOf(
+                    needsVoters
+                            ? List.of(List.of(3, 1, 1), List.of(3, 2, 1))
+                            : List.of(List.of(2, 1, 1), List.of(1, 2, 2))));
         }
         if (isAboutSurvival()) {
             return shapeOf(oneOf(
@@ -430,7 +433,8 @@ public final class RandomPlans {
     }
 
     private boolean isAboutSurvival() {
-        return Stream.of(Action.CHANGE_SURVIVAL, Action.REPLACE_VOTERS, Action.REGION_OUTAGE).anyMatch(actions()::contains);
+        return Stream.of(Action.CHANGE_SURVIVAL, Action.REPLACE_VOTERS, Action.REGION_OUTAGE)
+                .anyMatch(actions()::contains);
     }
 
     private Shape shapeOf(List<Integer> nodes) {

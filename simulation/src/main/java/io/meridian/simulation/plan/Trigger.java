@@ -38,7 +38,7 @@ public enum Trigger {
                         switch (this) {
                             case FILE_CHANGING -> choice % 2 == 0 ? 30 : 400;
                             case BACKUP_OPENED -> 3;
- case VOTERS_CHANGING -> 2;
+                            case VOTERS_CHANGING -> 2;
                             default -> 1;
                         });
     }

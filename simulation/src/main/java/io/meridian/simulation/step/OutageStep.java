@@ -59,7 +59,8 @@ record OutageStep(Plan plan, Cluster cluster, Activities activities, Faults faul
     /** Empty unless the database must survive the outage. */
     private Optional<Group> spreadGroupOf(Attempt attempt) {
         return cluster.topology()
-                .filter(now -> (!now.isChanging() || isReplacingVoters(now)) && now.move().isEmpty())
+                .filter(now -> (!now.isChanging() || isReplacingVoters(now))
+                        && now.move().isEmpty())
                 .filter(_ -> HINDERING.stream().noneMatch(plan::has)
                         && !activities.hasFaultsOutside(attempt.target().region(), 0))
                 .flatMap(now -> cluster.groupOf(attempt.database())

@@ -184,8 +184,9 @@ final class TopologySteps {
         if (group == null) {
             return Effect.NONE;
         }
-        List<Machine> voters = new ArrayList<>(
-                group.voters().stream().map(voter -> cluster.machine(voter.name())).toList());
+        List<Machine> voters = new ArrayList<>(group.voters().stream()
+                .map(voter -> cluster.machine(voter.name()))
+                .toList());
         List<Machine> spare = new ArrayList<>(cluster.serving().stream()
                 .filter(node -> cluster.isMember(node) && !voters.contains(node))
                 .toList());

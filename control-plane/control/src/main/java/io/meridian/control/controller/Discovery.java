@@ -197,7 +197,8 @@ public final class Discovery {
             return "has no data, and its 'bootstrap' settings say that the cluster exists: it is waiting for another "
                     + "node under 'regions' to respond. Check that " + config.data()
                     + " is the right directory, and is "
-                    + "mounted. Only for a cluster's first start, set MERIDIAN_INITIAL_CLUSTER_STATE=new once" + ifAlone;
+                    + "mounted. Only for a cluster's first start, set MERIDIAN_INITIAL_CLUSTER_STATE=new once"
+                    + ifAlone;
         }
         if (newestWithoutSelf.isEmpty() && config.join().isListed()) {
             return "has no data, and 'initial-cluster-state: existing' forbids a bootstrap: it is waiting "

@@ -147,7 +147,8 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                                 + warnings(preview, lost, replicaReports, loader.memoryBytesMax())
                                 + lines(lost.stream()
                                         .flatMap(group -> missingSegments(preview, group, replicaReports).stream()))
-                                + lines(lost.stream().flatMap(group -> fullSource(preview, group, replicaReports).stream()))
+                                + lines(lost.stream()
+                                        .flatMap(group -> fullSource(preview, group, replicaReports).stream()))
                                 + lines(isMetadataLost ? silentRegions(replicaReports) : Stream.empty())
                                 + lines(new MoveRisks(preview, lost, replicaReports).of(databases).stream()))
                         .with(losses);
@@ -276,7 +277,8 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
     }
 
     private static Optional<String> fullSource(Topology next, Group group, ReplicaReports replicaReports) {
-        return Optional.of(new NodeId(next.group(group.id()).lineage().getEpoch().getSource()))
+        return Optional.of(
+                        new NodeId(next.group(group.id()).lineage().getEpoch().getSource()))
                 .filter(replicaReports::isShortOfSpace)
                 .map(source -> "warning: the source of group " + group.id() + ", node " + source
                         + ", is short of disk space, and the group may get no leader until you free some");
@@ -376,7 +378,8 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
             Group group, RegionId to, long nowMillis, ReplicaReports replicaReports, TopologyEdit edit, Table losses)
             throws RefusedException {
         Map<NodeId, ReplicaReport> copies = copiesOf(group, replicaReports);
-        // The most up-to-date log, as in an election (Raft §5.4.1); on a tie, one that has disk space, and then one that
+        // The most up-to-date log, as in an election (Raft §5.4.1); on a tie, one that has disk space, and then one
+        // that
         // is already in the new home region.
         Map.Entry<NodeId, ReplicaReport> best = copies.entrySet().stream()
                 .max(Comparator.<Map.Entry<NodeId, ReplicaReport>>comparingLong(

@@ -242,7 +242,8 @@ record TopologyChanges(MetadataLoader loader) {
                         risk.get() + ". Complete the upgrade, or accept the risk with 'admin set-voters'");
             }
             return changeRequest.isDryRun()
-                    ? Outcome.done("this would " + changeRequest.description() + warnings(now, next) + risk.map("\n"::concat).orElse(""))
+                    ? Outcome.done("this would " + changeRequest.description() + warnings(now, next)
+                                    + risk.map("\n"::concat).orElse(""))
                             .with(replicaReports.table(next))
                     : propose(next, replicaReports);
         } catch (RefusedException refused) {
@@ -365,8 +366,12 @@ record TopologyChanges(MetadataLoader loader) {
                     || reports.of(before).anyMatch(report -> report.getFeatureLevel() >= FeatureLevels.LEVEL_5)) {
                 continue;
             }
-            long added = after.voters().stream().filter(voter -> !before.isVoter(voter)).count();
-            List<NodeId> leaving = before.voters().stream().filter(voter -> !after.isVoter(voter)).toList();
+            long added = after.voters().stream()
+                    .filter(voter -> !before.isVoter(voter))
+                    .count();
+            List<NodeId> leaving = before.voters().stream()
+                    .filter(voter -> !after.isVoter(voter))
+                    .toList();
             boolean replacesLostVoter = added == 1 && leaving.size() == 1 && !reports.responds(leaving.getFirst());
             if (added + leaving.size() > 1 && !replacesLostVoter) {
                 return Optional.of("group " + after.id() + " is below feature level 5, so the loss of a region may "

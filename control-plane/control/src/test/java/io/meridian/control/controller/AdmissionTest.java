@@ -95,7 +95,9 @@ class AdmissionTest {
                 .isNotEmpty();
         assertThat(risk(spread, replaced, 5, "a1", "b1")).isEmpty();
         assertThat(risk(spread, replaced, 4, "b1")).as("the voter is down").isEmpty();
-        assertThat(risk(regions, spread, 4, "a1")).as("it survives no region yet").isEmpty();
+        assertThat(risk(regions, spread, 4, "a1"))
+                .as("it survives no region yet")
+                .isEmpty();
     }
 
     private static Topology withVoters(Topology before, String... voters) throws RefusedException {

@@ -152,8 +152,10 @@ final class FailoverCompletionTest {
         NodeId b = new NodeId("b");
         NodeId c = new NodeId("c");
         List<ReplicaReport> roomy = List.of(sourceAt(5, 5).build());
-        List<ReplicaReport> full = List.of(sourceAt(5, 5).setIsShortOfSpace(true).build());
-        List<ReplicaReport> fullAndAhead = List.of(sourceAt(6, 5).setIsShortOfSpace(true).build());
+        List<ReplicaReport> full =
+                List.of(sourceAt(5, 5).setIsShortOfSpace(true).build());
+        List<ReplicaReport> fullAndAhead =
+                List.of(sourceAt(6, 5).setIsShortOfSpace(true).build());
 
         Group spared = failedOver(seed, Map.of(a, full, b, roomy, c, roomy));
         Group needed = failedOver(seed, Map.of(a, roomy, b, full, c, fullAndAhead));

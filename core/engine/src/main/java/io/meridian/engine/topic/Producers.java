@@ -55,7 +55,10 @@ public final class Producers {
         if (state.featureLevel() >= FeatureLevels.LEVEL_5 && !state.isOverdrawn()) {
             Key key = keyOf(producerId);
             age(key, tables.find(TopicTables.BEGUN_SEQUENCES, key).map(BegunSequences::period));
-            tables.put(TopicTables.BEGUN_SEQUENCES, key, new BegunSequences(state.totals().epoch(), period(), List.of()));
+            tables.put(
+                    TopicTables.BEGUN_SEQUENCES,
+                    key,
+                    new BegunSequences(state.totals().epoch(), period(), List.of()));
         }
     }
 
@@ -87,7 +90,8 @@ public final class Producers {
 
     private boolean isFirstOfSequence(PartitionLog log, BatchHeader batch) {
         return tables.find(TopicTables.BEGUN_SEQUENCES, keyOf(batch.producerId()))
-                .filter(begun -> !begun.mayInclude(hashOf(log, batch), state.totals().epoch()))
+                .filter(begun ->
+                        !begun.mayInclude(hashOf(log, batch), state.totals().epoch()))
                 .isPresent();
     }
 
