@@ -32,7 +32,9 @@ record Contents(LocalCluster cluster, String node) {
               cold: {id: 8, home: %1$s, cold-values: true, users: {default: {token: cold}}}\
             """;
 
-    private static final int KEYS = 12;
+    /** Few enough that the doctor lists all of them. */
+    private static final int KEYS = 8;
+
     private static final String TOPIC = "events";
 
     /** Data that is stored in the same files. */

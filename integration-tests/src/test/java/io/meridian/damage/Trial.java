@@ -90,14 +90,17 @@ final class Trial {
         history = cell.damage().applyTo(damaged, random);
     }
 
-    /** Starts the node. It may refuse only for the group's only log or snapshot, and must then change neither. */
+    /**
+     * Starts the node. It may refuse only for the group's only log or snapshot, and must then change neither. A node
+     * that was running has had the state in memory to replace them.
+     */
     private boolean starts(LocalCluster cluster) throws IOException, StartException {
         Map<String, Integer> before = logAndSnapshot();
         try {
             cluster.start(node);
             return true;
         } catch (StartException refused) {
-            if (cell.setup().hasPeers() || !cell.kind().holdsGroup()) {
+            if (cell.setup().hasPeers() || cell.isRunning() || !cell.kind().holdsGroup()) {
                 throw refused;
             }
             assertThat(refused).hasMessageContainingAll(damaged.toString(), "admin restore");

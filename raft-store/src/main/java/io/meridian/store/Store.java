@@ -103,6 +103,7 @@ public final class Store implements AutoCloseable {
     private final Map<String, ReplicaFolder> folders = new ConcurrentHashMap<>();
     // The groups whose stopped replicas have been checked for damage.
     private final Set<String> checkedGroups = ConcurrentHashMap.newKeySet();
+    private final Map<Replica, ReplicaScrub> scrubs = new ConcurrentHashMap<>();
     private final MemoryBudget memory;
     private final WalkBudget walkMemory = new WalkBudget(this::memoryBytes);
     private final MemoryPauses pauses;
@@ -320,17 +321,19 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Advances the rebuilds of damaged replicas. Call it about once a second; it blocks on the disk and on peers.
+     * Looks for damage when that is due, and advances the rebuilds of damaged replicas. Call it about once a second; it blocks on the disk and on peers.
      *
      * @return whether a replica has stopped with damage, and will be rebuilt once the store is reopened
      */
     public boolean repairDamage() {
+        scrubs.keySet().retainAll(replicas.values());
         boolean mustReopen = false;
         for (Replica replica : replicas.values()) {
             ReplicaFolder folder = folders.get(replica.group());
             if (folder == null) {
                 continue;
             }
+            scrubOf(replica).ifPresent(ReplicaScrub::tick);
             ReplicaRebuild rebuild = directories.rebuildOf(replica.membership());
             if (replica.hasFailed()) {
                 mustReopen |= checkedGroups.add(replica.group())
@@ -345,6 +348,11 @@ public final class Store implements AutoCloseable {
             }
         }
         return mustReopen;
+    }
+
+    private Optional<ReplicaScrub> scrubOf(Replica replica) {
+        return Optional.ofNullable(folders.get(replica.group()))
+                .map(folder -> scrubs.computeIfAbsent(replica, _ -> new ReplicaScrub(context, replica, folder)));
     }
 
     /** Whether a replica has its role in the group, and all of the group's data. */
@@ -664,11 +672,17 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership away before shutdown; blocks for a few seconds at most. Call it while other nodes can still
+     * Checks the replicas that peers could not rebuild, and transfers leadership away; blocks for a few seconds at most. Call it while other nodes can still
      * reach this one; otherwise the transfer may fail, and they notice only that the leader is gone.
      */
     public void prepareShutdown() {
-        forAllReplicas(Replica::transferLeadershipBeforeShutdown);
+        forAllReplicas(replica -> {
+            if (!directories.rebuildOf(replica.membership()).isPossible()) {
+                // The state in memory is the last chance to replace a damaged log or snapshot.
+                scrubOf(replica).ifPresent(ReplicaScrub::runBeforeShutdown);
+            }
+            replica.transferLeadershipBeforeShutdown();
+        });
     }
 
     /** Closes all replicas, transferring leadership first. Blocks for a few seconds at most. */

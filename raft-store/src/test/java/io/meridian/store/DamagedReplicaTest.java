@@ -231,11 +231,10 @@ final class DamagedReplicaTest {
                         .isEqualTo(1);
             }
 
-            client.run(cluster, "SET k good");
-            awaitSnapshot(cluster.leader());
-            Await.until(
-                    "it has the leader's next",
-                    () -> far.isServing() && TestClient.read(far, "GET k").equals(Reply.Bulk.of("good")));
+            Await.until("the leader has replaced its snapshot, and sent the new one", () -> {
+                var _ = cluster.running(cluster.leaderName()).store().repairDamage();
+                return far.isServing() && TestClient.read(far, "GET k").equals(Reply.Bulk.of("1"));
+            });
         }
     }
 

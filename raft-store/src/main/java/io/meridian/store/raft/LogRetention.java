@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,25 @@ public final class LogRetention {
 
     public RetentionFloors floors() {
         return floors;
+    }
+
+    /** See {@link RetainedSnapshots#sentCount}. */
+    public int sentSnapshots() {
+        return snapshots.sentCount();
+    }
+
+    /**
+     * Gives up the log before the newest snapshot, whoever lacks it, because nobody can read it past its damage.
+     *
+     * @return whether the compaction has finished
+     */
+    public BooleanSupplier dropDamagedLog() throws IOException {
+        long newest = folder.newestSnapshot();
+        for (long index : snapshots.indexes()) {
+            snapshots.release(index);
+        }
+        raft.compactLog(newest);
+        return () -> raft.storage().firstIndex() > newest;
     }
 
     /** Whether some region or the archive lacks entries up to this index. */

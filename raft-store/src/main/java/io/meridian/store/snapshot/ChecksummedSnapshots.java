@@ -123,7 +123,11 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
      */
     @Override
     public @Nullable SnapshotReader open() {
-        SnapshotReader oldest = isLoaded.getAndSet(true) ? openRetained() : null;
+        if (!isLoaded.getAndSet(true)) {
+            return openNewest();
+        }
+        retained.countSent();
+        SnapshotReader oldest = openRetained();
         return oldest != null ? oldest : openNewest();
     }
 

@@ -19,6 +19,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class RetainedSnapshots implements WakingLog.Retained {
     private final ReplicaFolder folder;
     // The term of each snapshot's last entry, by its index.
     private final NavigableMap<Long, Long> terms = new ConcurrentSkipListMap<>();
+    private final AtomicInteger sentCount = new AtomicInteger();
     private volatile boolean isEnabled = true;
     private volatile long lastReplaced;
 
@@ -117,6 +119,15 @@ public final class RetainedSnapshots implements WakingLog.Retained {
         link(source, ReplicaFolder.snapshotIn(snapshots, found));
         Folders.sync(snapshots);
         return found;
+    }
+
+    void countSent() {
+        sentCount.incrementAndGet();
+    }
+
+    /** How often one of them, or the newest snapshot, was opened for a peer. */
+    public int sentCount() {
+        return sentCount.get();
     }
 
     public NavigableSet<Long> indexes() {
