@@ -13,6 +13,7 @@ import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.store.NoLockFactory;
+import org.apache.lucene.store.ReadOnceHint;
 import org.apache.lucene.util.IOUtils;
 
 /**
@@ -40,7 +41,9 @@ final class VerifyingDirectory extends FilterDirectory {
 
     @Override
     public IndexInput openInput(String name, IOContext context) throws IOException {
-        IndexInput mapped = in.openInput(name, context);
+        // Lucene confines the mapping of a file that is read once to one thread, and may refuse to clone it.
+        IndexInput mapped =
+                in.openInput(name, context.hints().contains(ReadOnceHint.INSTANCE) ? IOContext.DEFAULT : context);
         try {
             return new VerifyingInput(new OpenFile(mapped));
         } catch (IOException | RuntimeException | InternalError failed) {
