@@ -8,6 +8,7 @@ import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.placement.Layout;
 import io.meridian.server.node.Serving;
@@ -35,6 +36,7 @@ final class KeyCopierIT {
                     source,
                     source.begin(0, FIRST, FIRST.moved(Bytes.EMPTY, "us/1"), "us/1"),
                     target,
+                    FeatureLevels.LEVEL_5,
                     100_000,
                     _ -> {})) {
                 while (copy.copyNextBatch()) {}

@@ -93,6 +93,17 @@ public final class GroupWalks {
         memory.awaitBudget(isRunning());
     }
 
+    /**
+     * Blocks the applier until the group's snapshot or digest has ended, if a large value is about to be decoded. The
+     * walk would retain the value's parts, which the decoder releases to make room. The caller must hold no lock.
+     */
+    public void awaitEndBeforeLoading(long valueBytes) {
+        Walk running = walk;
+        if (running != null) {
+            memory.awaitEnd(running, valueBytes);
+        }
+    }
+
     /** Records that this thread starts applying an entry of this size. Needs the exclusive lock. */
     public void beginEntry(int entryBytes) {
         Walk running = walk;

@@ -113,6 +113,20 @@ public final class WalkBudget {
         }
     }
 
+    /** Blocks until a walk has ended or stalls, unless it is paced by a client or may retain this many bytes. */
+    synchronized void awaitEnd(Walk walk, long bytes) {
+        try {
+            while (bytes > budgetBytes()
+                    && walks.contains(walk)
+                    && !walk.isPacedByClient()
+                    && walk.idleNanos() <= STALLED_NANOS) {
+                TimeUnit.MILLISECONDS.timedWait(this, RECHECK_MILLIS);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private static void cancelUnlessAwaited(Walk walk) {
         if (walk.isPacedByClient()) {
             walk.cancel("the node has no memory to keep what was changed meanwhile: export when there are fewer "

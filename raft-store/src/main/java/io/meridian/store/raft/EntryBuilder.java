@@ -53,9 +53,18 @@ public final class EntryBuilder {
 
     /** Like {@link #build}; empty if keys may have to be evicted and an entry holds the group's lock for long. */
     Optional<Bytes> tryBuild(Proposal proposal) {
-        return memory.hasSingleLimit() && !evictions.needsHiddenLimits(proposal) && !proposal.isBehindMany
+        return memory.hasSingleLimit() && !evictions.needsHiddenLimits(proposal) && !needsCeilings(proposal)
                 ? Optional.of(build(proposal))
                 : state.tryRead(_ -> build(proposal));
+    }
+
+    /** Whether the entries in flight could otherwise allocate more than the free memory together. */
+    private boolean needsCeilings(Proposal proposal) {
+        boolean loadsValues = false;
+        for (PendingBatch waiting : proposal.batches) {
+            loadsValues |= waiting.batch.loadsValues();
+        }
+        return proposal.isBehindMany || (loadsValues && state.groupLevel() >= FeatureLevels.LEVEL_5);
     }
 
     /** Builds the entry in a new array, because Raft retains it. */
@@ -95,7 +104,7 @@ public final class EntryBuilder {
         }
         List<Section> databaseSections = evictions.sectionsFor(proposal);
         databaseSections.forEach(writer::add);
-        if (proposal.isBehindMany) {
+        if (needsCeilings(proposal)) {
             evictions.ceilingsFor(proposal).forEach(writer::add);
         }
         // The sections cover either all databases that are written to, or none.

@@ -453,6 +453,15 @@ public final class ReplicaSleep implements Residency.Host {
         checkedBytes = memory().residentBytes();
     }
 
+    @Override
+    public void prepareLoad(long bytes, long freeBytes) {
+        state.walks().awaitEndBeforeLoading(bytes);
+        long neededBytes = Math.min(bytes, freeBytes);
+        if (node.reserve(neededBytes, false, this)) {
+            node.release(neededBytes);
+        }
+    }
+
     /** Wakes a database in the background. The result is the error for clients if it stays asleep, otherwise null. */
     public CompletableFuture<Reply.@Nullable Failure> wake(int database) {
         if (stubOf(database) == null) {

@@ -6,6 +6,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.Layout;
@@ -172,6 +173,10 @@ public final class GroupCalls {
                 idle.push(proposer);
             }
         }
+    }
+
+    public NodeBudget budget() {
+        return router.budget();
     }
 
     /** Runs a query on a group's latest committed state, trying for a few seconds. The reply may be an error. */

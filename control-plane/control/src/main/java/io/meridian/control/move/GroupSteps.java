@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,8 +117,8 @@ final class GroupSteps {
         }
     }
 
-    void chunk(Bytes chunk, boolean isLast) throws InterruptedException {
-        run(MoveCommands.line(ownership().revision(), chunk, isLast));
+    void chunk(LongFunction<Args> line) throws InterruptedException {
+        run(line.apply(ownership().revision()));
     }
 
     /** Deletes all keys that the group holds but does not serve. */

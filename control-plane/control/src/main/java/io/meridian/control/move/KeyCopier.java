@@ -1,26 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
-import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Args;
+import io.meridian.engine.family.dump.MoveChunks;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.store.state.MoveSourceReplica;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-/** Copies the moving keys from the local replica of the source group into the target group's log. Not thread-safe. */
+/**
+ * Copies the moving keys from the local replica of the source group into the target group's log. Not thread-safe.
+ *
+ * <p>Limit (moves): Round of changes, which the new group applies at once while its other writes wait | The keys that
+ * changed since the last round, which is up to {MoveAttempt.SEGMENT_ROUND_MILLIS} earlier plus the time to send that
+ * one and hear from the regions. At most a sixteenth of the heap besides its largest key. It is sent in entries of
+ * {MoveChunks.CHUNK_BYTES}, and must fit into the new group's free memory, the last one also into {@code --pause-ms} |
+ * Above the heap's share the copy restarts. Otherwise the move is aborted
+ */
 final class KeyCopier implements AutoCloseable {
-    /**
-     * Limit (moves): Round of changes, which the new group applies at once while its other writes wait | The keys that
-     * changed since the last round, which is up to {MoveAttempt.SEGMENT_ROUND_MILLIS} earlier plus the time to send
-     * that one and hear from the regions. At most a sixteenth of the heap besides its largest key. It is sent in
-     * entries of {CHUNK_BYTES}, and must fit into the new group's free memory, the last one also into
-     * {@code --pause-ms} | Above the heap's share the copy restarts. Otherwise the move is aborted
-     *
-     * <p>A chunk plus the command around it fits into one log entry.
-     */
-    private static final int CHUNK_BYTES = 240 << 10;
-
     /**
      * Limit (moves): Changes during the initial scan | Sent ahead of the first round in batches of about
      * {OutboundKeys.BATCH_BYTES}, in passes, until a pass has at most {SHORT_PASS_BYTES} or shrinks by less than a
@@ -32,28 +30,29 @@ final class KeyCopier implements AutoCloseable {
 
     private final MoveSourceReplica source;
     private final OutboundKeys outbound;
-    private final GroupSteps target;
     private final long roundBytesMax;
     private final LongConsumer check;
-    private final ByteWriter out = ByteWriter.chunked(CHUNK_BYTES, _ -> send(false));
+    private final MoveChunks chunks;
     private long keys;
     private long bytes;
     private String largest = "";
 
     /**
+     * @param featureLevel a level that the target group has reached
      * @param roundBytesMax the heap bytes of a round besides its largest key; a larger one fails the copy
-     * @param check called with each batch's heap size before it is sent, and with 0 between its chunks; may throw
+     * @param check called with each batch's heap size before it is sent, and with what it still needs between its chunks; may throw
      *     {@link MoveException}
      */
     KeyCopier(
             MoveSourceReplica source,
             OutboundKeys outbound,
             GroupSteps target,
+            int featureLevel,
             long roundBytesMax,
             LongConsumer check) {
         this.source = source;
         this.outbound = outbound;
-        this.target = target;
+        this.chunks = new MoveChunks(featureLevel, new Target(target, check));
         this.roundBytesMax = roundBytesMax;
         this.check = check;
     }
@@ -146,21 +145,24 @@ final class KeyCopier implements AutoCloseable {
     private void send(OutboundKeys.Batch batch) {
         check.accept(batch.memoryBytes());
         if (batch.size() > 0) {
-            batch.writeTo(out);
-            send(true);
+            chunks.send(batch);
         }
     }
 
-    private void send(boolean isLast) {
-        try {
-            target.chunk(out.toBytes(), isLast);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw MoveException.retryable("the node is stopping");
+    private record Target(GroupSteps steps, LongConsumer check) implements MoveChunks.Target {
+        @Override
+        public void send(LongFunction<Args> line) {
+            try {
+                steps.chunk(line);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw MoveException.retryable("the node is stopping");
+            }
         }
-        out.clear();
-        if (!isLast) {
-            check.accept(0);
+
+        @Override
+        public void expect(long bytes) {
+            check.accept(bytes);
         }
     }
 

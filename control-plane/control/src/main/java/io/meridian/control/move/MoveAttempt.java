@@ -62,7 +62,7 @@ final class MoveAttempt {
     private static final String REMEDY = "Allow more with --pause-ms, or choose a quieter time";
     private static final String FAILED_OVER = "a group of the move has been failed over";
 
-    /** Each replica of the target holds a round twice while it applies it, encoded and decoded. */
+    /** Each replica of the target holds a round beside the keys that it replaces. */
     private static final long ROUND_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     private final NodeClock clock;
@@ -271,8 +271,13 @@ final class MoveAttempt {
         target.reserveMemory(to.has(move.getSource()) ? 0 : keys.pinnedBytes(move.getDatabase()));
         long apartMillis = requireClocksAgree(source, target);
         targetSteps.propose(Step.EXPECT, from);
-        try (KeyCopier copy =
-                new KeyCopier(keys, beginCopy(keys), targetSteps, ROUND_BYTES_MAX, bytes -> check(target, bytes))) {
+        try (KeyCopier copy = new KeyCopier(
+                keys,
+                beginCopy(keys),
+                targetSteps,
+                target.featureLevel(),
+                ROUND_BYTES_MAX,
+                bytes -> check(target, bytes))) {
             // From here on, the copy itself notices hidden keys that need a higher level.
             requireLevel(source, target);
             requireNoChangeFeed(source);

@@ -59,6 +59,10 @@ final class MoveTarget {
         freeBytes -= bytes;
     }
 
+    int featureLevel() {
+        return status.getFeatureLevel();
+    }
+
     /** Refuses a feature level that is too low for the commands that the keys' clients may already use. */
     void requireLevel(String source, int level) {
         if (status.getFeatureLevel() < level) {

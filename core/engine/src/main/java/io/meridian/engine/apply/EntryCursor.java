@@ -165,13 +165,16 @@ public final class EntryCursor {
                     }
                     case Section.MemoryCeiling all
                     when all.database() == Section.Overdrawn.ALL -> {
+                        state.keys().budget().setCeiling(all.bytes());
                         if (state.memoryBytes() > all.bytes()) {
                             state.keys().budget().exhaustAll();
                         }
                         yield NONE;
                     }
                     case Section.MemoryCeiling one -> {
-                        if (state.memoryBytes(one.database()) > one.bytes()) {
+                        long headroom = one.bytes() - state.memoryBytes(one.database());
+                        state.keys().budget().limitLoads(one.database(), headroom);
+                        if (headroom < 0) {
                             state.keys().budget().exhaust(one.database());
                         }
                         yield NONE;

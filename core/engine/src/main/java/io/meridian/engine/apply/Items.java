@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.apply;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
@@ -132,6 +133,9 @@ final class Items {
         }
         executor.beginItem(in.at() - start, reader.restoreStamp() != Provenance.NONE);
         int database = reader.database();
+        if (keys.budget().hasCeiling() && item instanceof ItemReader.Line line) {
+            prepareLoad(line.args());
+        }
         Residency residency = keys.residency();
         residency.enter(
                 database,
@@ -177,6 +181,19 @@ final class Items {
         }
         published.clear();
         return reply;
+    }
+
+    /** Lets this replica make room for a large value, which it cannot do while the command decodes it. */
+    private void prepareLoad(Args line) {
+        if (commands.requireAgain(line) instanceof Command.Write write
+                && write.spec().has(Flag.LOADS_VALUES)
+                && write.parser().parseAgain(line) instanceof Command.Load load) {
+            long bytes = load.decodedBytes();
+            long freeBytes = keys.budget().freeBytes();
+            if (bytes > 0) {
+                keys.readers().runUnlocked(() -> keys.residency().prepareLoad(bytes, freeBytes));
+            }
+        }
     }
 
     private @Nullable Reply refusalOf(Caller caller, ItemReader.Content item, int database) {

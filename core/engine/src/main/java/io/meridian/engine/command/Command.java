@@ -258,6 +258,12 @@ public abstract sealed class Command {
         Mutation rehearsed();
     }
 
+    /** A write with {@link Flag#LOADS_VALUES}. */
+    public interface Load {
+        /** About the most heap that it decodes from parts; 0 if it has none. No result may depend on this estimate. */
+        long decodedBytes();
+    }
+
     /** A write that runs other commands: a transaction or a script. */
     public non-sealed interface Procedure extends Action {
         Reply in(Execution execution);

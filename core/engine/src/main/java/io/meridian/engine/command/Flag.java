@@ -109,6 +109,11 @@ public enum Flag {
      * the cursor 0, and repeats it for as long as it replies with a positive integer, which is the next cursor.
      */
     STEPPED,
+    /**
+     * Loads values that were stored elsewhere, each of which may take all free memory at once. The leader therefore
+     * adds memory ceilings to its entry. Its parser returns a {@link Command.Load}.
+     */
+    LOADS_VALUES,
     /** An internal command between nodes; to clients it is an unknown command. */
     FROM_NODES;
 

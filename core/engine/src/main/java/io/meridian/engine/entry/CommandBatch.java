@@ -49,6 +49,7 @@ public final class CommandBatch {
     private int featureLevel;
     private boolean addsNothing = true;
     private boolean writesHiddenKeys;
+    private boolean loadsValues;
     private boolean timesAll;
     private boolean isTraced;
     private long epoch;
@@ -88,6 +89,7 @@ public final class CommandBatch {
         batch.featureLevel = received.featureLevel();
         batch.addsNothing = received.addsNothing();
         batch.writesHiddenKeys = received.writesHiddenKeys();
+        batch.loadsValues = received.loadsValues();
         return batch;
     }
 
@@ -114,6 +116,11 @@ public final class CommandBatch {
     /** Whether a write outside a transaction changes hidden keys. */
     public boolean writesHiddenKeys() {
         return writesHiddenKeys;
+    }
+
+    /** Whether a write has {@link Flag#LOADS_VALUES}. */
+    public boolean loadsValues() {
+        return loadsValues;
     }
 
     /** Whether none of the writes can grow the data. */
@@ -202,6 +209,7 @@ public final class CommandBatch {
         featureLevel = Math.max(featureLevel, args.featureLevel());
         addsNothing &= spec.addsNothing();
         writesHiddenKeys |= spec.has(Flag.USES_HIDDEN_KEYS);
+        loadsValues |= spec.has(Flag.LOADS_VALUES);
     }
 
     /**
@@ -291,6 +299,7 @@ public final class CommandBatch {
         copy.featureLevel = featureLevel;
         copy.addsNothing = addsNothing;
         copy.writesHiddenKeys = writesHiddenKeys;
+        copy.loadsValues = loadsValues;
         return copy;
     }
 

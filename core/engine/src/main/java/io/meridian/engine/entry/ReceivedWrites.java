@@ -22,6 +22,7 @@ final class ReceivedWrites {
     private int featureLevel;
     private boolean addsNothing = true;
     private boolean writesHiddenKeys;
+    private boolean loadsValues;
 
     /**
      * Parses the writes. Throws CorruptBytesException for invalid ones, and NewerVersionException if they need a newer
@@ -54,6 +55,10 @@ final class ReceivedWrites {
         return writesHiddenKeys;
     }
 
+    boolean loadsValues() {
+        return loadsValues;
+    }
+
     boolean addsNothing() {
         return addsNothing;
     }
@@ -70,6 +75,7 @@ final class ReceivedWrites {
                 featureLevel = Math.max(featureLevel, args.featureLevel());
                 addsNothing &= write.spec().addsNothing();
                 writesHiddenKeys |= write.spec().has(Flag.USES_HIDDEN_KEYS);
+                loadsValues |= write.spec().has(Flag.LOADS_VALUES);
             }
             case Transaction transaction -> {
                 items.add(new CommandBatch.Item(database, 0, null));

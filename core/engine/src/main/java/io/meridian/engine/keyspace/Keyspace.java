@@ -134,6 +134,12 @@ public interface Keyspace extends KeyspaceView {
      */
     void checkAvailable(long bytes);
 
+    /** Whether an import or a restore may add a value of this size, which can be more than {@link #reserve} admits. */
+    boolean canLoad(long bytes);
+
+    /** Like {@link #reserve}, for a value that {@link #canLoad} has admitted. */
+    void recordLoad(long bytes);
+
     /** Overrides the command's default keyspace event for the following changes. */
     void event(KeyEvent event);
 

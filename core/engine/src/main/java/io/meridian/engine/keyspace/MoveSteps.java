@@ -13,8 +13,10 @@ import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.usage.StorageLedger;
 import io.meridian.engine.value.ValueTypes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 
 /**
  * The replicated steps by which a group receives or gives away a database's keys (ADR 0059).
@@ -188,14 +190,18 @@ public final class MoveSteps {
         return put(at(revision, Stage.SETTLED).at(Stage.ARRIVING));
     }
 
-    /** Receives the next chunk of a batch that {@link OutboundKeys} wrote; the last chunk applies the batch. */
-    public KeyOwnership receive(long revision, Bytes chunk, boolean isLast, ValueTypes types) {
+    /**
+     * Receives the next chunk of a batch that {@link OutboundKeys} wrote; the last chunk applies the batch.
+     *
+     * @param isCompressed with the last chunk, whether all are {@link io.meridian.engine.codec.ZlibChunks}
+     */
+    public KeyOwnership receive(long revision, Bytes chunk, boolean isLast, boolean isCompressed, ValueTypes types) {
         KeyOwnership now = at(revision, Stage.ARRIVING);
         if (isLast) {
-            List<Bytes> batch = ownerships.takeChunks(database);
+            Queue<Bytes> batch = new ArrayDeque<>(ownerships.takeChunks(database));
             batch.add(chunk);
             long bytesBefore = keys.memoryBytes(database);
-            MovedBatch.apply(batch, keys, database, version, types, nowMillis);
+            MovedBatch.apply(batch, isCompressed, keys, database, version, types, nowMillis);
             if (!now.isMain()) {
                 historyChanged(Cause.ARRIVING);
             }

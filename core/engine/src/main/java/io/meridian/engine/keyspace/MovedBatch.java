@@ -5,15 +5,16 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.codec.ZlibChunks;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.part.DatabasePart;
 import io.meridian.engine.part.PartSpec;
 import io.meridian.engine.value.Patchable;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.UnaryOperator;
 
 /**
  * The encoding of keys and parts that move to another group. Each item replaces any earlier copy.
@@ -95,12 +96,23 @@ final class MovedBatch {
         }
     }
 
-    /** Applies a batch to a group; throws CorruptBytesException if the chunks are malformed. */
+    /**
+     * Applies a batch to a group; throws CorruptBytesException if the chunks are malformed. It removes each chunk from
+     * the queue as it reads it, so that no large value is in memory twice.
+     */
     static void apply(
-            List<Bytes> chunks, GroupKeys keys, int database, long version, ValueTypes types, long nowMillis) {
-        Queue<Bytes> left = new ArrayDeque<>(chunks);
-        long workUnits = chunks.stream().mapToLong(Bytes::length).sum() / Value.BYTES_PER_WORK_UNIT;
-        ByteReader in = new ByteReader(left.remove(), left::poll);
+            Queue<Bytes> chunks,
+            boolean isCompressed,
+            GroupKeys keys,
+            int database,
+            long version,
+            ValueTypes types,
+            long nowMillis) {
+        // Only a multi-chunk batch can hold a value that is slow to decode.
+        long workUnits =
+                chunks.size() > 1 ? chunks.stream().mapToLong(Bytes::length).sum() / Value.BYTES_PER_WORK_UNIT : 0;
+        UnaryOperator<Bytes> content = isCompressed ? new ZlibChunks.Expander()::expand : UnaryOperator.identity();
+        ByteReader in = new ByteReader(Bytes.EMPTY, () -> chunks.isEmpty() ? null : content.apply(chunks.remove()));
         long shiftMillis = keys.aheadMillis() - in.varint();
         DatabasePart.Arrival arrival = new DatabasePart.Arrival(
                 database, shiftMillis, keys.wallSecond(nowMillis), new DatabaseContents(keys).steps());
@@ -111,9 +123,7 @@ final class MovedBatch {
                 case KEY -> {
                     int number = number(in);
                     Bytes key = in.bytes().copy();
-                    // Only a multi-chunk batch can hold a value that is slow to decode.
-                    Object slot = keys.prepare(
-                            chunks.size() > 1 ? workUnits : 0, () -> slot(key, in, shiftMillis, version, types));
+                    Object slot = keys.prepare(workUnits, () -> slot(key, in, shiftMillis, version, types));
                     keys.atToChange(database, number).put(key, slot);
                 }
                 case PATCH -> patch(keys, database, in, version);

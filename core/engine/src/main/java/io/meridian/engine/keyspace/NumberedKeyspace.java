@@ -227,6 +227,17 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     }
 
     @Override
+    public boolean canLoad(long bytes) {
+        return keys.budget().canLoad(bytes);
+    }
+
+    @Override
+    public void recordLoad(long bytes) {
+        chargeWork(bytes / Value.BYTES_PER_WORK_UNIT);
+        keys.budget().recordLoad(bytes);
+    }
+
+    @Override
     public void event(KeyEvent event) {
         keys.effects().event(event);
     }

@@ -54,6 +54,9 @@ public final class Residency {
 
         /** Reports that the leader is about to write to a sleeping database. */
         default void expectWrite(int database) {}
+
+        /** See {@link Residency#prepareLoad}. */
+        default void prepareLoad(long bytes, long freeBytes) {}
     }
 
     /**
@@ -457,6 +460,17 @@ public final class Residency {
             keys.usedMillis = useClock.millis();
             keys.isUnused = true;
         }
+    }
+
+    /**
+     * Lets the host make room for a value that the next command decodes from parts. It may block, and the caller must
+     * not hold the group's lock.
+     *
+     * @param bytes about the most that the value takes
+     * @param freeBytes the memory that the leader has counted as free, including that of keys which can go to disk
+     */
+    public void prepareLoad(long bytes, long freeBytes) {
+        host.prepareLoad(bytes, freeBytes);
     }
 
     /** Lets the host start waking a database that a later entry will write to. */

@@ -72,6 +72,14 @@ public final class EntryBudget {
     /** An upper bound on the overhead of storing one argument as an element of any type. */
     private static final int ARG_BYTES_MAX = 48;
 
+    /**
+     * Limit (imports): Value that an import or a restore loads | The free memory and 1/{LOAD_SLACK_DIVISOR} more,
+     * unless that takes the node or the database a quarter over its limit | The import or restore fails
+     *
+     * <p>A loaded value can be slightly larger than the one that was saved. Changing this needs a feature level.
+     */
+    private static final int LOAD_SLACK_DIVISOR = 8;
+
     private final MemoryAccount memory;
     private final AccessClock useClock;
     // The last out-of-memory rejection of each database that has its own budget. Used by leaders; not replicated.
@@ -87,6 +95,8 @@ public final class EntryBudget {
     private boolean areAllOverdrawn;
     private boolean areAllInReserve;
     private Budget defaultBudget = new Budget(Long.MAX_VALUE);
+    // The size that loaded values may not take the group beyond.
+    private long ceilingBytes = Long.MAX_VALUE;
     // The bytes that the whole entry has allocated, excluding shares.
     private long taken;
     // The bytes that the entry's scripts and transactions allocated only thanks to an overdraft.
@@ -99,6 +109,7 @@ public final class EntryBudget {
     private Budget budget = defaultBudget;
     private long shareLeft = SHARE_BYTES;
     private long bytesBefore;
+    private long takenBefore;
     private boolean fillsOnlyFreed;
     // An upper bound on what its scripts' writes have allocated, tracked while the database is overdrawn.
     private long scriptBytesMax;
@@ -114,11 +125,19 @@ public final class EntryBudget {
     /** How much the commands of some databases may allocate, and how much they have allocated beyond their shares. */
     private static final class Budget {
         final long bytes;
+        long loadBytesMax;
         long taken;
         long overdraftUsed;
 
         Budget(long bytes) {
             this.bytes = bytes;
+            long free = freeBytes();
+            this.loadBytesMax = free + free / LOAD_SLACK_DIVISOR;
+        }
+
+        /** A leader gives each of its two entries in flight half of the free memory. */
+        long freeBytes() {
+            return 2 * Math.min(bytes, Long.MAX_VALUE / 4);
         }
     }
 
@@ -133,6 +152,7 @@ public final class EntryBudget {
     /** Starts a new entry, whose budget is unlimited until one of its sections sets it. */
     public void beginEntry() {
         taken = 0;
+        ceilingBytes = Long.MAX_VALUE;
         overdraftUsed = 0;
         hasOverdraft = false;
         databaseBudgets.clear();
@@ -151,6 +171,28 @@ public final class EntryBudget {
     /** Sets the entry's budget, which also applies if the entry has only one command. */
     public void setLimit(long bytes) {
         defaultBudget = new Budget(bytes);
+    }
+
+    /** Sets the size that loaded values may not take the group beyond, whatever other entries were in flight. */
+    public void setCeiling(long groupBytes) {
+        ceilingBytes = groupBytes;
+    }
+
+    public boolean hasCeiling() {
+        return ceilingBytes != Long.MAX_VALUE;
+    }
+
+    /** Bounds the values that the entry loads into a database that has a budget of its own. */
+    public void limitLoads(int databaseId, long bytes) {
+        Budget own = databaseBudgets.get(databaseId);
+        if (own != null) {
+            own.loadBytesMax = Math.min(own.loadBytesMax, bytes);
+        }
+    }
+
+    /** The memory that was free on the node when the leader built the entry. */
+    public long freeBytes() {
+        return defaultBudget.freeBytes();
     }
 
     /** Records the bytes of a key that this entry named for eviction but did not evict. */
@@ -251,6 +293,7 @@ public final class EntryBudget {
         retainedBytes = 0;
         hasOverdraft = false;
         bytesBefore = memory.bytes();
+        takenBefore = budget.taken;
     }
 
     /** Whether the script or transaction can get an overdraft. The answer does not change while it runs. */
@@ -445,6 +488,24 @@ public final class EntryBudget {
             if (exceedsEntryLimit(bytes)) {
                 throw new CommandException(Errors.OUT_OF_MEMORY);
             }
+        }
+    }
+
+    /**
+     * Whether an import or a restore may add a value of this size. Unlike a command, it may take all free memory and
+     * what its item has freed, because the original may have grown to that size in small steps.
+     */
+    public boolean canLoad(long bytes) {
+        return isInShare(bytes)
+                || (growth() + bytes <= budget.loadBytesMax - takenBefore && bytes <= ceilingBytes - memory.bytes());
+    }
+
+    /** Like {@link #reserve}, for a value that {@link #canLoad} has admitted. */
+    public void recordLoad(long bytes) {
+        if (isInShare(bytes)) {
+            shareLeft -= bytes;
+        } else {
+            count(bytes);
         }
     }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RdbInput {
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /** A larger array for captured bytes is dropped, so that one large value does not keep it alive. */
+    private static final int REUSED_BYTES_MAX = 4 << 20;
 
     // The special string encodings, whose first byte is not a length.
     private static final int INT8 = 0xC0;
@@ -35,16 +39,22 @@ public final class RdbInput {
     private long before;
     private long checksum;
 
-    private final ByteWriter captured = new ByteWriter(BUFFER_BYTES);
+    private ByteWriter captured = new ByteWriter(BUFFER_BYTES);
     private long consumedBytes;
     private long expandedBytes;
     private @Nullable Consumer<Bytes> overflow;
     private long overflowsAfterBytes;
+    private LongConsumer guard = _ -> {};
 
     /** @param capturedBytesMax the capture limit; further bytes are only counted */
     public RdbInput(InputStream in, int capturedBytesMax) {
         this.in = in;
         this.capturedBytesMax = capturedBytesMax;
+    }
+
+    /** Sets a check that receives the size of the captured bytes before they grow, and may abort by throwing. */
+    public void guardCapture(LongConsumer check) {
+        guard = check;
     }
 
     /** The number of bytes read. */
@@ -69,6 +79,9 @@ public final class RdbInput {
 
     /** Discards the captured bytes, and starts capturing from here. */
     public void startCapture() {
+        if (captured.array().length > REUSED_BYTES_MAX) {
+            captured = new ByteWriter(BUFFER_BYTES);
+        }
         captured.clear();
         consumedBytes = 0;
         expandedBytes = 0;
@@ -203,6 +216,7 @@ public final class RdbInput {
                 captured.clear();
             }
             if (overflow != null || fits()) {
+                guard.accept((long) captured.length() + some);
                 captured.raw(buffer, at, some);
             }
             at += some;

@@ -7,6 +7,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.value.StringValue;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,6 +29,8 @@ public final class RdbReader {
 
     // Checking the memory limit for every element would cost more than reading most elements.
     private static final int CHECK_INTERVAL = 1024;
+
+    private static final int STRING_PART_BYTES = 16 << 10;
 
     private final ByteReader in;
     private final MemoryGuard guard;
@@ -56,6 +59,17 @@ public final class RdbReader {
          * @param memoryBytes the value's current size
          */
         default void grows(long elements, long memoryBytes) {}
+
+        /** Called before this many bytes of a string are read. */
+        default void reads(int bytes) {}
+
+        /**
+         * Whether the value may fill the memory. Its reader must then report its real size instead of estimates from
+         * the encoding, and must not hold much of that encoding at once.
+         */
+        default boolean isLoad() {
+            return false;
+        }
     }
 
     public RdbType type() {
@@ -87,8 +101,40 @@ public final class RdbReader {
         return in.count(number());
     }
 
-    public Bytes string() {
+    /** See {@link MemoryGuard#isLoad}. */
+    public boolean isLoad() {
+        return guard.isLoad();
+    }
+
+    /** Reads a string in parts, unless it is compressed; consume them before reading anything else. */
+    public Iterator<Bytes> stringInParts() {
         int first = in.u8();
+        if (first >= 0xC0) {
+            return List.of(string(first)).iterator();
+        }
+        int length = in.count(number(first));
+        return new Iterator<>() {
+            private int left = length;
+
+            @Override
+            public boolean hasNext() {
+                return left > 0;
+            }
+
+            @Override
+            public Bytes next() {
+                int partBytes = Math.min(left, STRING_PART_BYTES);
+                left -= partBytes;
+                return raw(partBytes);
+            }
+        };
+    }
+
+    public Bytes string() {
+        return string(in.u8());
+    }
+
+    private Bytes string(int first) {
         if (first < 0xC0) {
             return raw(in.count(number(first)));
         }
@@ -126,6 +172,11 @@ public final class RdbReader {
         }
     }
 
+    /** Reports a value's current size at once, without counting an element. */
+    public void hasGrownTo(long memoryBytes) {
+        guard.grows(elements, memoryBytes);
+    }
+
     /** Wraps an iterator so that each element is reported through {@link #grows}. */
     public Iterator<Bytes> counted(Iterator<Bytes> all, LongSupplier memoryBytes) {
         return new Iterator<>() {
@@ -144,6 +195,7 @@ public final class RdbReader {
 
     /** The next {@code length} bytes, undecoded. */
     public Bytes raw(int length) {
+        guard.reads(length);
         int start = in.take(length);
         return Bytes.of(in.array(), start, length);
     }

@@ -4,7 +4,9 @@ package io.meridian.engine.value;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.CorruptBytesException;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The value types that this version knows; encodes and decodes values of any of them. Immutable. */
@@ -18,6 +20,11 @@ public final class ValueTypes {
             }
             byTag[type.tag()] = type;
         }
+    }
+
+    /** All types, in the order of their tags. */
+    public List<ValueType> all() {
+        return Arrays.stream(byTag).filter(Objects::nonNull).toList();
     }
 
     /** Appends the type's tag and the content. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup.database;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.common.RetryPolicy;
@@ -46,7 +45,7 @@ final class BackupJobs implements AutoCloseable {
     /** A backup that no leader has finished by then has failed. */
     private static final long PENDING_MILLIS_MAX = TimeUnit.HOURS.toMillis(6);
 
-    /** Each job that reads or writes files buffers a few chunks and a value. */
+    /** Each job that reads or writes files buffers a few chunks and a command. */
     private static final int CONCURRENT_JOBS_MAX = 2;
 
     private static final int FINDINGS_MAX = 10;
@@ -232,7 +231,8 @@ final class BackupJobs implements AutoCloseable {
                     && DatabaseRecords.read(batch, database)
                             .filter(record -> record.getState() == DatabaseRecord.State.ACTIVE)
                             .isPresent()) {
-                RestoreRecord job = jobOf(lock).toBuilder()
+                RestoreRecord job = LockCalls.jobOf(lock).toBuilder()
+                        .clearCommandsLevel()
                         .setIsRecovered(true)
                         .setIsLoaded(false)
                         .build();
@@ -241,14 +241,6 @@ final class BackupJobs implements AutoCloseable {
                         batch, database, list.toBuilder().setRestore(job).build());
             }
         });
-    }
-
-    private static RestoreRecord jobOf(RestoreLock lock) {
-        try {
-            return RestoreRecord.parseFrom(lock.job().toArray());
-        } catch (InvalidProtocolBufferException damaged) {
-            throw new IllegalStateException("a group's description of a restore is unreadable", damaged);
-        }
     }
 
     /** Some of the jobs that keep failing on this node, for the doctor. */

@@ -6,7 +6,6 @@ import io.meridian.control.backup.Targets;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
-import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.family.dump.RdbImport;
 import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.family.dump.ValueCheck;
@@ -52,8 +51,11 @@ final class BackupStorage implements AutoCloseable {
 
     static final int CHUNK_BYTES = 4 << 20;
 
-    /** A value that is decoded for validation may use up to 1/N of the heap. */
-    private static final int HEAP_PER_VALUE = 4;
+    /** A value that is decoded for validation may use up to 1/N of the heap. Its checksum covers a larger one. */
+    private static final int HEAP_PER_VALUE = 16;
+
+    /** The same below feature level 4, where each value must be decoded before the database is emptied. */
+    private static final int HEAP_PER_REQUIRED_VALUE = 4;
 
     private static final String NOT_SHARED = ": all nodes must share one 'backup.folder' or 'backup.s3.bucket'";
 
@@ -61,6 +63,7 @@ final class BackupStorage implements AutoCloseable {
     private final String cluster;
     private final String node;
     private final Path spoolFolder;
+    private final ReadMemory.Node memory;
 
     /**
      * Receives the commands that load a backup, as {@code RestoreCommands.loadLine} takes them. The arguments are valid
@@ -74,7 +77,8 @@ final class BackupStorage implements AutoCloseable {
         default void lacks(Bytes segmentKey, long fromOffset, long endOffset) {}
     }
 
-    BackupStorage(Optional<Target> target, String cluster, String node, Path spoolFolder) {
+    BackupStorage(Optional<Target> target, String cluster, String node, Path spoolFolder, ReadMemory.Node memory) {
+        this.memory = memory;
         this.target = target;
         this.cluster = cluster;
         this.node = node;
@@ -85,7 +89,7 @@ final class BackupStorage implements AutoCloseable {
     BackupStorage spooled() {
         try {
             return new BackupStorage(
-                    Optional.of(new SpooledTarget(requireTarget(), spoolFolder)), cluster, node, spoolFolder);
+                    Optional.of(new SpooledTarget(requireTarget(), spoolFolder)), cluster, node, spoolFolder, memory);
         } catch (IOException failed) {
             throw JobException.retryable(
                     "node " + node + " cannot keep a copy of the backup; its log says why", failed);
@@ -266,9 +270,11 @@ final class BackupStorage implements AutoCloseable {
             digest.update(chunk.array(), chunk.offset(), chunk.length());
             return chunk;
         });
-        ValueCheck values = new ValueCheck(
-                level, Runtime.getRuntime().maxMemory() / HEAP_PER_VALUE, level >= FeatureLevels.LEVEL_4);
-        try {
+        long heapBytes = memory.heapBytes();
+        ValueCheck values = level >= FeatureLevels.LEVEL_4
+                ? new ValueCheck(level, heapBytes / HEAP_PER_VALUE, true)
+                : new ValueCheck(level, heapBytes / HEAP_PER_REQUIRED_VALUE);
+        try (ReadMemory held = new ReadMemory(memory)) {
             SharedFiles<StoredSegment> shared = segmentsOf(backup);
             boolean lacksRecords = part.getLostBytes() > 0;
             if (lacksRecords && level < FeatureLevels.LEVEL_4) {
@@ -278,7 +284,7 @@ final class BackupStorage implements AutoCloseable {
                     ? List.of()
                     : shared.readList(backup.getId() + "/" + listOf(part.getFile()));
             SegmentCommands segments = new SegmentCommands(shared, stored, lacksRecords, options, commands);
-            var _ = new RdbImport(file, RdbExport.BACKUP_COMMAND_BYTES_MAX, values, receiverFor(commands, segments))
+            var _ = RdbImport.ofBackup(file, values, held::command, receiverFor(commands, segments))
                     .read();
         } catch (UnusableException | CorruptBytesException damaged) {
             if (damaged instanceof UnusableException unusable && unusable.lacksKey()) {

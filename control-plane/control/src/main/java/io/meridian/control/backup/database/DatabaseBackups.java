@@ -80,7 +80,11 @@ public final class DatabaseBackups implements AutoCloseable {
                         settings.map(set -> Targets.open(set, node.store())),
                         config.cluster(),
                         config.node().name(),
-                        config.data()),
+                        config.data(),
+                        new ReadMemory.Node(
+                                node.groups().budget(),
+                                Runtime.getRuntime().maxMemory(),
+                                node.store().sleep()::residentBytes)),
                 node.store().clock(),
                 Math.clamp(days, 1, DAILY_KEPT_MAX));
         this.jobs = new BackupJobs(context, tickSoon);

@@ -4,6 +4,7 @@ package io.meridian.control.backup.database;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
 import io.meridian.engine.family.dump.ImportBatch;
@@ -22,6 +23,7 @@ final class GroupLoader {
     private final LockCalls calls;
     private final long id;
     private final Stage stage;
+    private final int commandsLevel;
     private final LeaderTasks.Tenure tenure;
     // The commands that the group has not confirmed, and the offset of each.
     private ByteWriter batch = new ByteWriter(256);
@@ -34,8 +36,15 @@ final class GroupLoader {
         this.calls = calls;
         this.id = lock.id();
         this.stage = lock.stage();
+        this.commandsLevel =
+                Math.max(FeatureLevels.LEVEL_4, LockCalls.jobOf(lock).getCommandsLevel());
         this.tenure = tenure;
         this.applied = lock.commands();
+    }
+
+    /** The feature level for which the backup must be converted into commands; the same in every attempt. */
+    int commandsLevel() {
+        return commandsLevel;
     }
 
     void add(int number, List<Bytes> args) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup.database;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
@@ -8,6 +9,8 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.family.dump.RestoreCommands;
+import io.meridian.engine.family.dump.ValueParts;
+import io.meridian.proto.RestoreRecord;
 import io.meridian.router.route.InternalProposer;
 
 /** Sends the commands of {@link RestoreCommands} to one group of a database. Its methods block. */
@@ -24,7 +27,11 @@ record LockCalls(GroupCalls groups, String group, int database) {
     /** Returns the lock after the command, which may have had no effect. */
     RestoreLock send(Args line) {
         groups.requireLevel(group);
-        return lockIn(groups.write(group, database, line));
+        InternalProposer.Result result = groups.write(group, database, line);
+        if (result.reply().equals(ValueParts.TOO_LARGE)) {
+            throw JobException.permanent("the nodes lack the memory for a large value of the backup");
+        }
+        return lockIn(result);
     }
 
     /** Like {@link #send}, but throws unless the restore is at this stage afterwards. */
@@ -40,12 +47,19 @@ record LockCalls(GroupCalls groups, String group, int database) {
         return JobException.retryable("group " + group + " has failed over, or has another restore");
     }
 
-    /** Whether this node knows the group to have the feature level for staging a backup. */
-    boolean canStage() {
+    /** The feature level that this node knows the group to have. */
+    int featureLevel() {
         groups.requireLevel(group);
-        return groups.route(group)
-                .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_4)
-                .isPresent();
+        return groups.route(group).map(route -> route.view().featureLevel()).orElse(FeatureLevels.LEVEL_3);
+    }
+
+    /** The restore that holds a lock. */
+    static RestoreRecord jobOf(RestoreLock lock) {
+        try {
+            return RestoreRecord.parseFrom(lock.job().toArray());
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new IllegalStateException("a group's description of a restore is unreadable", damaged);
+        }
     }
 
     static RestoreLock lockIn(InternalProposer.Result result) {

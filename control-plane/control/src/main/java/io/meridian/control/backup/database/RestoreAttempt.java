@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -122,10 +123,15 @@ final class RestoreAttempt {
             return;
         }
         // A node that has just started may not know the groups' levels yet.
-        boolean stages = locks.values().stream().anyMatch(this::hasStaged)
-                || layout.groups().stream().allMatch(group -> callsTo(group).canStage());
+        int level = locks.values().stream().anyMatch(this::hasStaged)
+                ? FeatureLevels.LEVEL_4
+                : layout.groups().stream()
+                        .mapToInt(group -> callsTo(group).featureLevel())
+                        .min()
+                        .orElseThrow();
+        boolean stages = level >= FeatureLevels.LEVEL_4;
         if (locks.values().stream().noneMatch(this::hasBegun)) {
-            checkBeforeFirstChange(current, locks.values(), stages);
+            checkBeforeFirstChange(current, locks.values(), level);
         }
         // Once clients may have been admitted, a group without a trace of this restore may have their later writes.
         if (!current.getIsLoaded() && !current.getIsRecovered()) {
@@ -144,13 +150,14 @@ final class RestoreAttempt {
                 loaders.put(group, new GroupLoader(callsTo(group), lock, tenure));
             }
         });
-        if (!loaders.isEmpty()) {
-            // A request that is repeated much later has the same id, but not the same revision.
-            load(
-                    loaders,
-                    EntryContext.mix(id)
-                            + Objects.requireNonNull(locks.get(layout.main())).revision());
-        }
+        // A request that is repeated much later has the same id, but not the same revision.
+        long salt = EntryContext.mix(id)
+                + Objects.requireNonNull(locks.get(layout.main())).revision();
+        // During an upgrade, the groups may have been locked at different levels.
+        Map<Integer, Map<String, GroupLoader>> byLevel = new TreeMap<>();
+        loaders.forEach((group, loader) -> byLevel.computeIfAbsent(loader.commandsLevel(), _ -> new LinkedHashMap<>())
+                .put(group, loader));
+        byLevel.forEach((commandsLevel, some) -> load(some, salt, commandsLevel));
         locks.replaceAll((group, lock) -> lock.isAt(id, Stage.LOCKED)
                 ? Objects.requireNonNull(loaders.get(group)).prepare()
                 : lock);
@@ -162,7 +169,7 @@ final class RestoreAttempt {
     }
 
     /** Throws unless a restore that has not changed any group may continue. */
-    private void checkBeforeFirstChange(RestoreRecord current, Collection<RestoreLock> locks, boolean stages) {
+    private void checkBeforeFirstChange(RestoreRecord current, Collection<RestoreLock> locks, int level) {
         // The owner of a recovered restore may have been told that it has failed.
         if (current.getIsRecovered()
                 || locks.stream().anyMatch(lock -> lock.isAt(id, Stage.CANCELLED))
@@ -172,8 +179,8 @@ final class RestoreAttempt {
         // What is staged has been verified, and would count twice against the free memory.
         if (locks.stream().noneMatch(this::hasStaged)) {
             verify(
-                    stages ? FeatureLevels.KNOWN.highest() : FeatureLevels.LEVEL_3,
-                    !stages || locks.stream().anyMatch(lock -> lock.stage() == Stage.LOADING));
+                    level,
+                    level < FeatureLevels.LEVEL_4 || locks.stream().anyMatch(lock -> lock.stage() == Stage.LOADING));
         }
         if (locks.stream().noneMatch(RestoreLock::isHeld)) {
             recordDiscardedMessages();
@@ -337,17 +344,19 @@ final class RestoreAttempt {
     private RestoreLock lock(String group, RestoreLock seen) {
         RestoreLock lock = seen.id() == id && seen.stage() != Stage.CANCELLED
                 ? seen
-                : callsTo(group)
-                        .send(RestoreCommands.lockLine(
-                                id,
-                                seen.revision(),
-                                group,
-                                layout,
-                                Bytes.of(job.toBuilder().clearError().build().toByteArray())));
+                : callsTo(group).send(RestoreCommands.lockLine(id, seen.revision(), group, layout, jobFor(group)));
         if (lock.id() != id || lock.stage() == Stage.CANCELLED) {
             throw JobException.retryable("group " + group + " has another restore");
         }
         return lock;
+    }
+
+    private Bytes jobFor(String group) {
+        return Bytes.of(job.toBuilder()
+                .clearError()
+                .setCommandsLevel(callsTo(group).featureLevel())
+                .build()
+                .toByteArray());
     }
 
     private RestoreLock flush(String group) {
@@ -362,9 +371,9 @@ final class RestoreAttempt {
         return callsTo(group).advance(RestoreCommands.swapLine(id), id, Stage.RESTORED);
     }
 
-    private void load(Map<String, GroupLoader> loaders, long salt) {
+    private void load(Map<String, GroupLoader> loaders, long salt, int level) {
         for (BackupPartRecord part : job.getBackup().getPartsList()) {
-            storage().read(job.getBackup(), part, salt, FeatureLevels.KNOWN.highest(), (number, args) -> {
+            storage().read(job.getBackup(), part, salt, level, (number, args) -> {
                 // Every group has the functions. Each other command names its key first.
                 boolean isHidden = number >= HiddenKeyspace.NUMBER;
                 if (!isHidden && args.getFirst().isWord("FUNCTION")) {

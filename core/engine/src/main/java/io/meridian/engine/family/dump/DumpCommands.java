@@ -33,6 +33,7 @@ import io.meridian.engine.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 
 /** DUMP and RESTORE. */
 public final class DumpCommands {
@@ -106,29 +107,59 @@ public final class DumpCommands {
                 throw new CommandException(NEGATIVE_TTL);
             }
             boolean mayBeLarge = keys.isImporting() && keys.featureLevel() >= FeatureLevels.LEVEL_4;
-            Value value = mayBeLarge && payload.isEmpty()
-                    ? valueOfParts(key, keys, at.seed())
-                    : value(payload, mayBeLarge, keys, at.seed());
-            keys.reserve(value.memoryBytes());
+            Value value;
+            if (mayBeLarge && keys.featureLevel() >= FeatureLevels.LEVEL_5 && !payload.isEmpty()) {
+                value = loaded(key, payload, keys, at.seed());
+                keys.recordLoad(value.memoryBytes());
+            } else {
+                value = mayBeLarge && payload.isEmpty()
+                        ? valueOfParts(key, keys, at.seed())
+                        : value(
+                                payload,
+                                bytes -> new DecodeLimits(keys::checkAvailable, bytes, mayBeLarge),
+                                keys,
+                                at.seed());
+                keys.reserve(value.memoryBytes());
+            }
             long expiryMillis = millis == 0 ? Keyspace.NEVER : expiry.expiryMillis(millis, keys, "RESTORE");
             keys.put(key, value, expiryMillis);
             return Reply.OK;
         };
     }
 
-    private static Value value(Bytes payload, boolean mayBeLarge, Keyspace keys, long seed) {
+    /** Decodes a value of an import or a restore, which may take all free memory. */
+    private static Value loaded(Bytes key, Bytes payload, Keyspace keys, long seed) {
+        long length = ValueParts.lengthIn(payload);
+        if (length > 0) {
+            try {
+                return ValueParts.take(key, length, keys, seed);
+            } catch (CorruptBytesException _) {
+                throw new CommandException(BAD_FORMAT);
+            }
+        }
+        LongConsumer memory = bytes -> {
+            if (!keys.canLoad(bytes)) {
+                throw new CommandException(Errors.OUT_OF_MEMORY);
+            }
+        };
+        Value value = value(payload, bytes -> new LoadGuard(bytes, memory), keys, seed);
+        memory.accept(value.memoryBytes());
+        return value;
+    }
+
+    /** @param guard receives the length of the encoding */
+    private static Value value(Bytes payload, LongFunction<RdbReader.MemoryGuard> guard, Keyspace keys, long seed) {
         int workUnits = payload.length() / ELEMENT_BYTES;
         keys.chargeWork(workUnits);
         return keys.prepare(workUnits, () -> {
             Bytes content = Payload.open(payload).orElseThrow(() -> new CommandException(WRONG_CHECKSUM));
-            DecodeLimits limits = new DecodeLimits(keys::checkAvailable, content.length(), mayBeLarge);
-            return decode(new RdbReader(new ByteReader(content), limits), keys, seed);
+            return decode(new RdbReader(new ByteReader(content), guard.apply(content.length())), keys, seed);
         });
     }
 
     /**
-     * Decodes a value that is too large for one command. {@link RdbImport} has pushed its encoding, in parts and
-     * without a version or a checksum, to a list under the value's own key.
+     * Decodes a value in the form that feature level 4 has instead of {@link ValueParts}: its encoding is in a list
+     * under the value's own key, uncompressed. The list stays meanwhile, so the value needs memory twice.
      */
     private static Value valueOfParts(Bytes key, Keyspace keys, long seed) {
         ListValue list = keys.find(key, ListValue.class).orElseThrow(() -> new CommandException(BAD_FORMAT));

@@ -16,6 +16,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Procedure;
@@ -39,7 +40,9 @@ import java.util.stream.IntStream;
  */
 public final class ImportCommands {
     private static final String SINCE = "0.1.0";
-    private static final Flag[] LOADS_DATA = {DENYOOM, ADMIN, NOSCRIPT, NO_MULTI, NEEDS_CONNECTION, RUNS_COMMANDS};
+    private static final Flag[] LOADS_DATA = {
+        DENYOOM, ADMIN, NOSCRIPT, NO_MULTI, NEEDS_CONNECTION, RUNS_COMMANDS, Flag.LOADS_VALUES
+    };
     private static final Flag[] BEGIN_OR_END = {
         ADMIN, NOSCRIPT, NO_MULTI, NEEDS_CONNECTION, REMOVES, RUNS_COMMANDS, AUDITED
     };
@@ -137,7 +140,7 @@ public final class ImportCommands {
         long before = args.longAt(3);
         Bytes lines = checked(args.bytesAt(4));
         Bytes rights = args.attached();
-        return execution -> {
+        return new BatchLoad(lines, execution -> {
             Importing importing = execution.importing();
             ImportProgress progress = importing.progress();
             long nowMillis = execution.keys().nowMillis();
@@ -154,15 +157,33 @@ public final class ImportCommands {
             }
             importing.progress(new ImportProgress(id, before + count, nowMillis + TIMEOUT_MILLIS));
             return Reply.Int.of(before + count);
-        };
+        });
+    }
+
+    /** A write that runs the commands of an {@link ImportBatch}. */
+    record BatchLoad(Bytes lines, Procedure procedure) implements Procedure, Command.Load {
+        @Override
+        public Reply in(Execution execution) {
+            return procedure.in(execution);
+        }
+
+        @Override
+        public long decodedBytes() {
+            return ValueParts.decodedBytes(ImportBatch.firstOf(lines));
+        }
     }
 
     /** Runs the first commands of a batch, and returns how many; or the error, if the very first one fails. */
     static Reply replay(Execution execution, Bytes lines, BiFunction<Integer, Args, Reply> run) {
         long applied = 0;
         long workBefore = execution.workUnits();
+        boolean hasValueParts = execution.keys().featureLevel() >= FeatureLevels.LEVEL_5;
         ImportBatch next = new ImportBatch(lines);
         while (execution.workUnits() - workBefore <= WORK_UNITS_MAX && next.advance()) {
+            // A value in parts starts a batch, so that the replica makes room for it, and its error is the reply.
+            if (applied > 0 && hasValueParts && ValueParts.decodedBytes(next.line()) > 0) {
+                break;
+            }
             if (run.apply(next.number(), next.line()) instanceof Reply.Failure refusal) {
                 return applied == 0 ? refusal : Reply.Int.of(applied);
             }

@@ -11,6 +11,7 @@ import static io.meridian.engine.command.Flag.REMOVES;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Numbers;
@@ -20,12 +21,14 @@ import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.command.Replay;
+import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.MoveSteps;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.value.ValueTypes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The internal commands that nodes use to move a database's keys between groups (ADR 0059). Clients cannot call them.
@@ -76,6 +79,7 @@ public final class MoveCommands {
                                 ADMIN,
                                 NOSCRIPT,
                                 NO_MULTI,
+                                Flag.LOADS_VALUES,
                                 Flag.BEFORE_OPEN)
                         .onReplay(Replay.IGNORED));
     }
@@ -93,12 +97,16 @@ public final class MoveCommands {
 
     /** Builds the command for {@link MoveSteps#receive}, with a copy of the chunk. */
     public static Args line(long revision, Bytes chunk, boolean isLast) {
-        return Args.of(List.of(
-                Bytes.of("MERIDIAN"),
-                Bytes.of("MOVE-PIECE"),
-                Numbers.format(revision),
-                Bytes.of(isLast ? "LAST" : "MORE"),
-                chunk));
+        return chunkLine(revision, Bytes.of(isLast ? "LAST" : "MORE"), chunk);
+    }
+
+    /** The same for the last chunk of a compressed batch whose keys have this size; needs feature level 5. */
+    static Args lastCompressedLine(long revision, Bytes chunk, long memoryBytes) {
+        return chunkLine(revision, Numbers.format(memoryBytes), chunk);
+    }
+
+    private static Args chunkLine(long revision, Bytes kind, Bytes chunk) {
+        return Args.of(List.of(Bytes.of("MERIDIAN"), Bytes.of("MOVE-PIECE"), Numbers.format(revision), kind, chunk));
     }
 
     private static Mutation step(Args args) {
@@ -133,10 +141,26 @@ public final class MoveCommands {
     }
 
     private static Mutation chunk(Args args, ValueTypes types) {
-        long revision = args.longAt(2);
-        boolean isLast = args.isWord(3, "LAST");
-        Bytes chunk = args.bytesAt(4);
-        return (keys, _) -> reply(keys.moveSteps().receive(revision, chunk, isLast, types));
+        OptionalLong memoryBytes = Numbers.asLong(args.bytesAt(3));
+        if (memoryBytes.isPresent()) {
+            args.requireLevel(FeatureLevels.LEVEL_5);
+        }
+        return new Chunk(
+                args.longAt(2), memoryBytes.isPresent() || args.isWord(3, "LAST"), memoryBytes, args.bytesAt(4), types);
+    }
+
+    /** @param memoryBytes the size of the batch's keys, if this is the last chunk of a compressed one */
+    private record Chunk(long revision, boolean isLast, OptionalLong memoryBytes, Bytes content, ValueTypes types)
+            implements Mutation, Command.Load {
+        @Override
+        public Reply on(Keyspace keys, EntryContext at) {
+            return reply(keys.moveSteps().receive(revision, content, isLast, memoryBytes.isPresent(), types));
+        }
+
+        @Override
+        public long decodedBytes() {
+            return memoryBytes.orElse(0);
+        }
     }
 
     private static Reply reply(KeyOwnership now) {

@@ -46,8 +46,8 @@ public final class RdbExport {
     static final String UNSPLIT_FIELD = "meridian-unsplit";
 
     /**
-     * The limit of the commands that load a backup: a string of the maximum size with the longest key. Larger values go
-     * in parts. It decides how many commands a backup has, which must not change while a restore is under way.
+     * The limit of the commands that load a backup: a string of the maximum size with the longest key. No element of a
+     * collection may be larger. It decides how many commands a backup has, which must not change while a restore is under way.
      */
     public static final int BACKUP_COMMAND_BYTES_MAX = 66 << 20;
 

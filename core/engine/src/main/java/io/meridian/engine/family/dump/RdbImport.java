@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts an RDB file into the commands that load its keys and functions into a database. Holds at most one value in
  * memory. Most values become a RESTORE; large collections become many commands that each add some elements. Any
- * other value that exceeds the command limit is pushed in parts to a list, which a RESTORE without a payload decodes.
+ * other large value is sent as {@link ValueParts}.
  */
 public final class RdbImport {
     private static final Pattern HEADER = Pattern.compile("REDIS(00(?:0[1-9]|1[0-4]))|VALKEY080");
@@ -41,9 +42,6 @@ public final class RdbImport {
 
     /** Larger collections are split into parts, so that none exceeds RESTORE's element limit. */
     private static final int PART_BYTES = 1 << 20;
-
-    /** The parts of a value that cannot be split into elements are small enough to be ordinary objects for G1. */
-    private static final int RAW_PART_BYTES = 128 << 10;
 
     /** Each part of a hidden value copies the earlier ones, so there should be few. */
     private static final int HIDDEN_PART_BYTES = 16 << 20;
@@ -74,6 +72,7 @@ public final class RdbImport {
     private final RdbInput in;
     private final int lineBytesMax;
     private final int partBytes;
+    private final int wholeBytesMax;
     private final ValueCheck check;
     private final Receiver receiver;
 
@@ -126,6 +125,26 @@ public final class RdbImport {
 
     /** @param lineBytesMax the maximum size of a command, as measured by {@link ImportBatch#bytesOf} */
     public RdbImport(InputStream file, int lineBytesMax, ValueCheck check, Receiver receiver) {
+        this(file, lineBytesMax, lineBytesMax, check, receiver);
+    }
+
+    /**
+     * Creates the import of a database's backup, whose commands depend only on the file and on the check's feature
+     * level. From level 5 only a single element makes a command larger than about a MiB.
+     *
+     * @param guard receives the size of a command before it is buffered, and may abort by throwing
+     */
+    public static RdbImport ofBackup(InputStream file, ValueCheck check, LongConsumer guard, Receiver receiver) {
+        int lineBytesMax = RdbExport.BACKUP_COMMAND_BYTES_MAX;
+        RdbImport backup =
+                new RdbImport(file, lineBytesMax, check.takesValueParts() ? PART_BYTES : lineBytesMax, check, receiver);
+        backup.in.guardCapture(guard);
+        return backup;
+    }
+
+    /** @param wholeBytesMax a longer value is sent in parts, even if it fits into a command */
+    private RdbImport(InputStream file, int lineBytesMax, int wholeBytesMax, ValueCheck check, Receiver receiver) {
+        this.wholeBytesMax = wholeBytesMax;
         this.check = check;
         this.partBytes = Math.min(PART_BYTES, lineBytesMax / 4);
         // A part of a collection ends with an element of any size.
@@ -319,6 +338,7 @@ public final class RdbImport {
         private String problem;
         private boolean isEmpty;
         private boolean hasRawParts;
+        private ValueParts.@Nullable Writer compressed;
         private @Nullable CollectionSplitter parts;
 
         Key(RdbType type, Bytes key, String problem) {
@@ -331,7 +351,7 @@ public final class RdbImport {
         void read() throws IOException {
             in.startCapture();
             new RdbWriter(in.captured()).type(type);
-            in.overflowTo(check.allowsLargeValues() ? this::addRawParts : null, valueBytesMax);
+            in.overflowTo(check.allowsLargeValues() ? this::addRawParts : null, Math.min(valueBytesMax, wholeBytesMax));
             switch (type) {
                 case STRING,
                         HASH_ZIPMAP,
@@ -378,7 +398,7 @@ public final class RdbImport {
         }
 
         private void restore() {
-            boolean fits = in.consumedBytes() <= valueBytesMax;
+            boolean fits = in.consumedBytes() <= Math.min(valueBytesMax, wholeBytesMax);
             if (!fits && !check.allowsLargeValues()) {
                 skip(tooLong(in.consumedBytes()));
             } else if (type == RdbType.STRING && in.decompressedBytes() > StringValue.BYTES_MAX + LINE_BYTES) {
@@ -394,7 +414,7 @@ public final class RdbImport {
                 } else {
                     addRawParts(in.captured().toBytes());
                 }
-                Bytes payload = fits ? in.captured().toBytes() : Bytes.EMPTY;
+                Bytes payload = fits ? in.captured().toBytes() : compressed == null ? Bytes.EMPTY : compressed.finish();
                 Bytes expiry = Numbers.format(expiryMillis == NO_EXPIRY ? 0 : expiryMillis);
                 receiver.line((int) number, List.of(RESTORE, key, expiry, payload, REPLACE, ABSTTL));
             } else if (hasRawParts) {
@@ -408,13 +428,21 @@ public final class RdbImport {
             }
             if (!hasRawParts) {
                 hasRawParts = true;
+                compressed = check.takesValueParts() ? new ValueParts.Writer(partBytes, this::push) : null;
                 remove();
             }
-            int stepBytes = Math.min(RAW_PART_BYTES, partBytes);
-            for (int from = 0; from < encoded.length(); from += stepBytes) {
-                Bytes part = encoded.slice(from, Math.min(encoded.length(), from + stepBytes));
-                receiver.line((int) number, List.of(RPUSH, key, part));
+            if (compressed != null) {
+                compressed.add(encoded);
+                return;
             }
+            int stepBytes = Math.min(ValueParts.PART_BYTES, partBytes);
+            for (int from = 0; from < encoded.length(); from += stepBytes) {
+                push(encoded.slice(from, Math.min(encoded.length(), from + stepBytes)));
+            }
+        }
+
+        private void push(Bytes part) {
+            receiver.line((int) number, List.of(RPUSH, key, part));
         }
 
         /** @param earliestMillis the base that field expiry times are relative to */

@@ -64,7 +64,12 @@ public final class RestoreCommands {
      */
     private static final Flag[] RELEASE = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.REMOVES};
 
-    private static final Flag[] LOAD = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.RUNS_COMMANDS};
+    private static final Flag[] LOAD = {
+        Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.RUNS_COMMANDS, Flag.LOADS_VALUES
+    };
+
+    /** Unlike {@link #LOAD} it is not flagged RUNS_COMMANDS, which would wake the database. */
+    private static final Flag[] STAGE = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.LOADS_VALUES};
 
     private static final Reply BAD_BATCH = new Reply.Failure("ERR a record batch is malformed, or has no segment");
 
@@ -72,14 +77,13 @@ public final class RestoreCommands {
 
     public static List<Command> all() {
         Stream<Command> staging = Stream.<Command>of(
-                        // Unlike LOAD it is not flagged RUNS_COMMANDS, which would wake the database.
                         MERIDIAN.write(
                                         "MERIDIAN|RESTORE-STAGE",
                                         5,
                                         KeySpec.NONE,
                                         STAGING_SINCE,
                                         RestoreCommands::stage,
-                                        INTERNAL)
+                                        STAGE)
                                 .onReplay(Replay.IGNORED),
                         MERIDIAN.write(
                                         "MERIDIAN|RESTORE-PREPARE",
@@ -269,7 +273,7 @@ public final class RestoreCommands {
         long id = args.longAt(2);
         long before = args.longAt(3);
         Bytes batch = ImportCommands.checked(args.bytesAt(4));
-        return execution -> {
+        return new ImportCommands.BatchLoad(batch, execution -> {
             RestoreLock now = lockOf(execution.keys());
             if (!now.isAt(id, stage) || now.commands() != before) {
                 return reply(now);
@@ -285,7 +289,7 @@ public final class RestoreCommands {
             return applied instanceof Reply.Int(long count)
                     ? put(execution.keys(), now.at(stage, before + count))
                     : applied;
-        };
+        });
     }
 
     private static Reply replay(Execution.Importing importing, int number, Args line) {

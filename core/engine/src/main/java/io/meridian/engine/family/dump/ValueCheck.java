@@ -50,11 +50,17 @@ public final class ValueCheck {
         return groupLevel() >= FeatureLevels.LEVEL_4;
     }
 
+    /** Whether the group takes {@link ValueParts}. */
+    boolean takesValueParts() {
+        return groupLevel() >= FeatureLevels.LEVEL_5;
+    }
+
     /** The reason why RESTORE would reject this type and value; empty if it would accept them. */
     Optional<String> error(Bytes content) {
         try {
-            RdbReader.MemoryGuard limits =
-                    new DumpCommands.DecodeLimits(this::checkFits, content.length(), allowsLargeValues());
+            RdbReader.MemoryGuard limits = takesValueParts()
+                    ? new LoadGuard(content.length(), this::checkFits)
+                    : new DumpCommands.DecodeLimits(this::checkFits, content.length(), allowsLargeValues());
             var _ = RdbValues.read(new RdbReader(new ByteReader(content), limits), keys, 0);
             return Optional.empty();
         } catch (CorruptBytesException corrupt) {

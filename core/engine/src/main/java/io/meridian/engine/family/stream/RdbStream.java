@@ -270,7 +270,12 @@ public final class RdbStream {
             entries--;
             check(fields > 0 && id.isAfter(stream.lastId()));
             if (hasSameNames) {
-                in.expands(nameBytes);
+                if (in.isLoad()) {
+                    // The entries of a block share their names.
+                    in.hasGrownTo(stream.memoryBytes() + nameBytes);
+                } else {
+                    in.expands(nameBytes);
+                }
                 items = paired(names, items);
             }
             stream.add(new StreamEntry(id, items));

@@ -52,7 +52,7 @@ class RdbFilesTest {
             public void line(int number, List<Bytes> arguments) {
                 assertThat(ImportBatch.bytesOf(arguments)).isLessThanOrEqualTo(lineBytesMax);
                 commands.add(arguments.getFirst().toString());
-                if (arguments.getFirst().isWord("RESTORE") && arguments.get(3).isEmpty()) {
+                if (arguments.getFirst().isWord("RESTORE") && ValueParts.lengthIn(arguments.get(3)) > 0) {
                     assertThat(imported(number, arguments)).isEqualTo(Reply.Int.of(1));
                     return;
                 }

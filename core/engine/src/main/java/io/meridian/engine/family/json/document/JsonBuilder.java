@@ -44,6 +44,11 @@ public final class JsonBuilder {
         int count() {
             return count;
         }
+
+        /** The heap bytes of the children that have left the buffer. */
+        long memoryBytes() {
+            return large == null ? 0 : large.memoryBytes();
+        }
     }
 
     /** @param hash hashes the member names of large objects */
@@ -54,6 +59,12 @@ public final class JsonBuilder {
     /** The buffer, to which {@link PackedJson} appends scalars. */
     public ByteWriter out() {
         return out;
+    }
+
+    /** The heap bytes of the buffer and of the large values that it links, without those of open containers. */
+    long memoryBytes() {
+        return out.length()
+                + links.stream().mapToLong(link -> link.value.memoryBytes()).sum();
     }
 
     Container beginArray() {

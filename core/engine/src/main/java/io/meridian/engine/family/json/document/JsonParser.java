@@ -39,23 +39,34 @@ public final class JsonParser {
      */
     public record Parsed(Json value, int depth, int count) {}
 
-    private JsonParser(Bytes text, SipHash hash) {
+    private JsonParser(Bytes text, JsonBuilder builder) {
         this.text = text.array();
         this.start = text.offset();
         this.end = text.offset() + text.length();
         this.at = start;
-        this.builder = new JsonBuilder(hash);
+        this.builder = builder;
         this.out = builder.out();
     }
 
     /** Parses JSON text, which must be valid UTF-8. */
     public static Parsed parse(Bytes text, SipHash hash) {
-        JsonParser parser = new JsonParser(text, hash);
-        parser.value();
-        if (parser.peek() != NONE) {
-            throw parser.errorAtNext("trailing characters");
-        }
+        JsonParser parser = new JsonParser(text, new JsonBuilder(hash));
+        parser.whole();
         return new Parsed(parser.builder.finish(), parser.deepest, parser.count);
+    }
+
+    /** Like {@link #parse}, but appends the value to a builder that has this many containers open. */
+    static void parseInto(Bytes text, JsonBuilder builder, int depth) {
+        JsonParser parser = new JsonParser(text, builder);
+        parser.depth = depth;
+        parser.whole();
+    }
+
+    private void whole() {
+        value();
+        if (peek() != NONE) {
+            throw errorAtNext("trailing characters");
+        }
     }
 
     private void value() {

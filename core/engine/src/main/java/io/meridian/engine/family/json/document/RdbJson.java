@@ -32,13 +32,13 @@ public final class RdbJson {
      */
     public static final long MODULE = 0x45E2_5238_DF91_2C03L;
 
-    private static final int STRING = 5;
-    private static final int NUMBER = 2;
+    static final int STRING = 5;
+    static final int NUMBER = 2;
     private static final int END = 0;
 
-    private static final int UNESCAPED = 0;
-    private static final int ARRAY = 1;
-    private static final int OBJECT = 2;
+    static final int UNESCAPED = 0;
+    static final int ARRAY = 1;
+    static final int OBJECT = 2;
 
     private RdbJson() {}
 
@@ -110,6 +110,11 @@ public final class RdbJson {
         check(module == MODULE);
         long form = in.number();
         SipHash hash = SipHash.seeded(seed);
+        if (in.isLoad()) {
+            Json root = new StreamedJson(in, hash).read(form);
+            check(in.number() == END);
+            return new JsonValue(seed, root);
+        }
         if (form == NUMBER && allowsTree) {
             Tree tree = new Tree(in, hash);
             tree.read(form, 0);
@@ -204,7 +209,7 @@ public final class RdbJson {
         }
     }
 
-    private static void check(boolean isValid) {
+    static void check(boolean isValid) {
         if (!isValid) {
             throw new CorruptBytesException("a module value that is not a JSON document");
         }

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
+import org.junit.jupiter.api.Test;
+
+class ReadMemoryTest {
+    private static final long MIB = 1 << 20;
+    private static final long HEAP_BYTES = 480 * MIB;
+
+    private final NodeBudget budget = NodeBudget.ofHeap(HEAP_BYTES);
+
+    private ReadMemory besideKeysOf(long bytes) {
+        return new ReadMemory(new ReadMemory.Node(budget, HEAP_BYTES, () -> bytes));
+    }
+
+    @Test
+    void theBudgetCountsTheCurrentCommandUntilThePassEnds() {
+        try (ReadMemory memory = besideKeysOf(0)) {
+            long idleBytes = budget.used(Use.TRANSFERS);
+            memory.command(10 * MIB);
+            assertThat(budget.used(Use.TRANSFERS)).isEqualTo(idleBytes + 40 * MIB);
+            memory.command(100);
+            assertThat(budget.used(Use.TRANSFERS)).isEqualTo(idleBytes).isPositive();
+        }
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    void aCommandThatTheHeapMightNotHoldEndsTheJob() {
+        try (ReadMemory empty = besideKeysOf(0);
+                ReadMemory full = besideKeysOf(300 * MIB)) {
+            empty.command(48 * MIB);
+            full.command(20 * MIB);
+
+            assertThatThrownBy(() -> empty.command(49 * MIB)).hasMessageContaining("needs a larger heap");
+            assertThatThrownBy(() -> full.command(21 * MIB))
+                    .isInstanceOfSatisfying(
+                            JobException.class,
+                            failure -> assertThat(failure.isPermanent()).isTrue());
+        }
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.codec;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+/**
+ * Compresses the chunks of a long encoding separately, for a group that holds them in memory until the last has
+ * arrived. An encoding can be several times larger than its value, as with the numbers of a JSON document.
+ */
+public final class ZlibChunks {
+    /** The most that a chunk expands to. Changing it needs a feature level. */
+    public static final int CHUNK_BYTES_MAX = 256 << 10;
+
+    private ZlibChunks() {}
+
+    /** Compresses the chunks of one encoding. Its output may differ between JVMs, so no entry may use it. */
+    public static final class Compressor {
+        /** After a chunk that hardly shrinks, as with vectors, this many are stored without trying. */
+        private static final int STORED_CHUNKS = 15;
+
+        private int storedLeft;
+
+        public Bytes compress(Bytes chunk) {
+            // More than zlib's bound for input that does not compress.
+            byte[] out = new byte[chunk.length() + chunk.length() / 4 + 64];
+            int length = 0;
+            try (Deflater deflater = new Deflater(storedLeft > 0 ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED)) {
+                deflater.setInput(chunk.array(), chunk.offset(), chunk.length());
+                deflater.finish();
+                while (!deflater.finished()) {
+                    length += deflater.deflate(out, length, out.length - length);
+                }
+            }
+            storedLeft = storedLeft > 0 ? storedLeft - 1 : length > chunk.length() / 8 * 7 ? STORED_CHUNKS : 0;
+            return Bytes.of(out, 0, length);
+        }
+    }
+
+    /** Expands chunks. Not thread-safe. */
+    public static final class Expander {
+        private final byte[] buffer = new byte[CHUNK_BYTES_MAX + 1];
+
+        /** Returns the content in an array of its own; throws CorruptBytesException for a malformed chunk. */
+        public Bytes expand(Bytes chunk) {
+            try (Inflater inflater = new Inflater()) {
+                inflater.setInput(chunk.array(), chunk.offset(), chunk.length());
+                int length = inflater.inflate(buffer);
+                if (!inflater.finished() || length > CHUNK_BYTES_MAX) {
+                    throw new CorruptBytesException("a compressed chunk is truncated or too long");
+                }
+                return Bytes.of(buffer, 0, length).copy();
+            } catch (DataFormatException _) {
+                throw new CorruptBytesException("a compressed chunk is malformed");
+            }
+        }
+    }
+}
