@@ -75,6 +75,11 @@ final class LimitValues {
                                 : evaluate(source, braces.group(1)).text()));
     }
 
+    /** The value of a number or constant, as that source file names it. */
+    long amount(Path source, String name) {
+        return operand(source, name).amount();
+    }
+
     private static String setting(Path source, String name) {
         Setting<?> setting = Settings.ALL.stream()
                 .filter(each -> each.name().replaceAll("<[^>]+>", "*").equals(name))

@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GraphqlApi implements Dialect {
     private static final long CACHE_BYTES = 32L << 20;
+    private static final int CACHE_HEAP_DIVISOR = 128;
     /**
-     * Limit (graphql): Cached documents | {CACHE_BYTES_PER_DATABASE} per database, and {CACHE_BYTES} per node | They
+     * Limit (graphql): Cached documents | {CACHE_BYTES_PER_DATABASE} per database, and per node 1/{CACHE_HEAP_DIVISOR} of the heap, at most {CACHE_BYTES} | They
      * are parsed again
      */
     private static final long CACHE_BYTES_PER_DATABASE = 2L << 20;
@@ -60,7 +61,7 @@ public final class GraphqlApi implements Dialect {
     private final CommandTable commands;
     private final RestLimits limits;
     private final LongReads background;
-    private final DocumentCache documents = new DocumentCache(CACHE_BYTES, CACHE_BYTES_PER_DATABASE);
+    private final DocumentCache documents = new DocumentCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR), CACHE_BYTES_PER_DATABASE);
     private @Nullable Compiler compiler;
 
     public GraphqlApi(CommandTable commands, RestLimits limits, LongReads background) {

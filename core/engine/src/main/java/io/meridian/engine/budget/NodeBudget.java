@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * <p>A component that counts for many databases takes a {@code SharedBudget}, which adds a limit of its own. A queue
  * that learns a size only after it has accepted the bytes takes a {@link Backlog}. A new kind of memory gets a new
- * {@link Use}, and a line in {@code HeapLedgerTest}'s ledger.
+ * {@link Use}, and a line in {@code heap-ledger.txt}.
  *
  * <p>Three rules decide who gets memory:
  *

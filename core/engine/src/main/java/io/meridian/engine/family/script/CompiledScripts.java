@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** A thread-safe LRU cache of compiled scripts. It is local to the process and not replicated. */
 final class CompiledScripts {
     /**
-     * Limit (storage): Compiled scripts, per process | {BYTES_MAX} of heap | Recompiled on use
-     *
-     * <p>That is a sixteenth of the smallest heap that a node runs with.
+     * Limit (storage): Compiled scripts, per process | 1/{HEAP_DIVISOR} of the heap, at most {BYTES_MAX} | Recompiled on use
      */
     private static final long BYTES_MAX = 32L << 20;
+
+    private static final int HEAP_DIVISOR = 64;
+
+    // A hit costs a script as many steps as a miss, so no result depends on this.
+    private final long bytesMax = Math.min(BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
 
     // In LRU order, least recently used first.
     private final LinkedHashMap<Bytes, Cached> scripts = new LinkedHashMap<>(16, 0.75f, true);
@@ -105,7 +108,7 @@ final class CompiledScripts {
     private synchronized void put(Cached added) {
         Cached before = scripts.put(added.script.digest(), added);
         bytes += added.script.memoryBytes() - (before == null ? 0 : before.script.memoryBytes());
-        while (bytes > BYTES_MAX && scripts.size() > 1) {
+        while (bytes > bytesMax && scripts.size() > 1) {
             bytes -= scripts.pollFirstEntry().getValue().script.memoryBytes();
         }
         newest = added;

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
+import io.meridian.testkit.Configs;
+import io.meridian.testkit.SourceTree;
+import io.meridian.testkit.Sources;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Adds up what a node's byte limits allow at once, and compares that with the heaps that the manual supports. */
+final class HeapLedgerTest {
+    private static final long MIB = 1 << 20;
+
+    /** The young generation of 32 MiB that the launcher sets, and as much for the objects of an idle node. */
+    private static final long IDLE_NODE_BYTES = 64 * MIB;
+
+    /** Each limit that is not in the sum is a way to exhaust the heap. This number may only fall. */
+    private static final int UNSUMMED_MAX = 78;
+
+    private static final List<Path> SOURCES = Sources.ofProduct();
+    private static final List<DeclaredLimit> DECLARED =
+            SOURCES.stream().flatMap(DeclaredLimit::allIn).toList();
+    private static final LimitValues VALUES = new LimitValues(SOURCES);
+    private static final List<DeclaredLimit> LIMITS =
+            Stream.concat(DECLARED.stream(), HeapLedger.undeclared(SOURCES, DECLARED, VALUES)).toList();
+    private static final String TEXT =
+            Sources.read(SourceTree.ROOT.resolve("server/src/test/resources/heap-ledger.txt"));
+    private static final HeapLedger LEDGER = new HeapLedger(TEXT, LIMITS, VALUES);
+
+    /** A row of the manual's table of heaps. */
+    private static final Pattern SUPPORTED = Pattern.compile("\\| ([0-9]+) ([MG])iB[^|]* \\| ([0-9]+) %");
+
+    @Test
+    void everyByteLimitIsClassified() {
+        assertThat(LEDGER.faults())
+                .as("see server/src/test/resources/heap-ledger.txt")
+                .isEmpty();
+    }
+
+    @Test
+    void aNewLimitFailsUntilItIsClassified() {
+        DeclaredLimit added = DeclaredLimit.parse(Path.of("Buffer.java"), "Limit (resp): New | {BYTES_MAX} | Refused");
+        List<DeclaredLimit> more = Stream.concat(LIMITS.stream(), Stream.of(added)).toList();
+
+        assertThat(new HeapLedger(TEXT, more, VALUES).faults()).contains("unclassified: Buffer: New");
+        assertThat(new HeapLedger(TEXT + "Buffer: New = within Buffer: New", more, VALUES).faults())
+                .contains("within no limit, or within itself: Buffer: New");
+        assertThat(new HeapLedger(TEXT + "Buffer: New = budget REPLIES", more, VALUES).faults())
+                .noneMatch(fault -> fault.contains("Buffer: New"));
+    }
+
+    @Test
+    void theSumFitsEveryHeapThatTheManualSupports() throws ConfigException {
+        List<MatchResult> rows = SUPPORTED
+                .matcher(Sources.read(SourceTree.ROOT.resolve("docs/operations.md")))
+                .results()
+                .toList();
+        Limits defaults = defaults();
+        assertThat(heapOf(rows.getFirst())).isEqualTo(NodeBudget.HEAP_BYTES_MIN);
+        assertThat(Long.parseLong(rows.getLast().group(3)))
+                .isEqualTo(defaults.maxMemory().amount());
+
+        for (int i = 0; i < rows.size(); i++) {
+            long until = i + 1 < rows.size() ? heapOf(rows.get(i + 1)) : 64L << 30;
+            for (long heap = heapOf(rows.get(i)); heap < until; heap += heap / 4) {
+                long keys = heap / 100 * Long.parseLong(rows.get(i).group(3));
+                assertThat((IDLE_NODE_BYTES + LEDGER.sum(heap, keys, defaults)) / MIB)
+                        .as("MiB that the limits allow in a heap of %d MiB", heap / MIB)
+                        .isLessThan(heap / MIB);
+            }
+        }
+    }
+
+    @Test
+    void noFurtherLimitStaysOutOfTheSum() {
+        assertThat(LEDGER.lines().stream().filter(line -> !line.after("unsummed").isEmpty()))
+                .hasSizeLessThanOrEqualTo(UNSUMMED_MAX);
+    }
+
+    @Test
+    void theProductDrawsEveryUseThatTheLedgerNames() {
+        List<String> code = SOURCES.stream().map(Sources::read).toList();
+
+        assertThat(LEDGER.lines().stream().flatMap(line -> line.after("budget").stream()).distinct())
+                .allMatch(use -> code.stream().anyMatch(source -> source.contains("Use." + Use.valueOf(use))));
+    }
+
+    private static long heapOf(MatchResult row) {
+        return Long.parseLong(row.group(1)) << (row.group(2).equals("G") ? 30 : 20);
+    }
+
+    private static Limits defaults() throws ConfigException {
+        Path folder = Path.of("/var/lib/meridian");
+        return ConfigLoader.parse("node.yaml", Configs.singleNode("n", folder), folder, Map.of())
+                .config()
+                .limits();
+    }
+}
