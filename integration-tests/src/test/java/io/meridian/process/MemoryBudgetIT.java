@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.cluster.Client;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.testkit.Await;
+import io.meridian.testkit.Configs;
+import io.meridian.testkit.ServerProcess;
+import io.meridian.testkit.SourceTree;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Several databases send the largest requests at once to a node with the smallest supported heap. */
+@Tag("long")
+@Timeout(600)
+final class MemoryBudgetIT {
+    private static final List<String> NOISY = List.of("a", "b", "c", "d");
+
+    /** Just below {@code limits.request-bytes} and {@code limits.reply-bytes}. */
+    private static final String LARGE = "v".repeat((10 << 20) - 1024);
+
+    private static final Bytes LARGE_BYTES = Bytes.of(LARGE);
+    private static final int ROUNDS = 3;
+
+    /** Per database. Their replies alone are more than the heap, and so are their messages. */
+    private static final int IDLE_READERS = 14;
+
+    @TempDir
+    private Path folder;
+
+    private final Queue<Socket> idle = new ConcurrentLinkedQueue<>();
+
+    @Test
+    void theNodeSurvivesAndServesAQuietNeighbour() throws Exception {
+        try (ServerProcess node = start();
+                ExecutorService threads = Executors.newCachedThreadPool();
+                Client quiet = client(node, "quiet")) {
+            List<Future<?>> load = new ArrayList<>();
+            for (String database : NOISY) {
+                try (Client client = client(node, database)) {
+                    assertThat(set(client, "read")).isEqualTo("OK");
+                }
+            }
+            for (String database : NOISY) {
+                load.add(threads.submit(() -> write(node, database)));
+                load.add(threads.submit(() -> transact(node, database)));
+                load.add(threads.submit(() -> post(node, database)));
+                load.add(threads.submit(() -> leaveRepliesUnread(node, database)));
+                load.add(threads.submit(() -> leaveMessagesUnread(node, database)));
+            }
+
+            try {
+                String value = "q".repeat(100_000);
+                for (int i = 0; !load.stream().allMatch(Future::isDone); i++) {
+                    assertThat(Client.text(quiet.send(Bytes.of("SET"), Bytes.of("k"), Bytes.of(i + value)))).isEqualTo("OK");
+                    assertThat(quiet.run("GET k").equals(i + value)).isTrue();
+                }
+                for (Future<?> each : load) {
+                    var _ = each.get();
+                }
+            } catch (UncheckedIOException | ExecutionException failed) {
+                String log = node.log();
+                throw new AssertionError("the node's log ends with: " + log.substring(Math.max(0, log.length() - 1500)), failed);
+            }
+
+            node.requireAlive();
+            assertThat(node.log()).doesNotContain("OutOfMemoryError");
+            assertThat(metric(node, "meridian_memory_budget_refusals_total")).isPositive();
+            closeIdle();
+            Await.until("the budget to be released", () -> metric(node, "meridian_memory_budget_used_bytes") == 0);
+            try (Client client = client(node, NOISY.getFirst())) {
+                assertThat(client.run("GET read").length()).isEqualTo(LARGE.length());
+            }
+        } finally {
+            closeIdle();
+        }
+    }
+
+    private static void write(ServerProcess node, String database) {
+        try (Client client = client(node, database)) {
+            for (int i = 0; i < ROUNDS; i++) {
+                assertDoneOrBusy(set(client, "written"));
+            }
+        }
+    }
+
+    private static void transact(ServerProcess node, String database) {
+        try (Client client = client(node, database)) {
+            for (int i = 0; i < ROUNDS; i++) {
+                assertThat(client.run("MULTI")).isEqualTo("OK");
+                assertThat(set(client, "written")).isEqualTo("QUEUED");
+                assertDoneOrBusy(client.run("EXEC"));
+            }
+        }
+    }
+
+    private static Void post(ServerProcess node, String database) throws IOException, InterruptedException {
+        String command = "[\"SET\",\"written\",\"" + LARGE + "\"]";
+        HttpRequest request = HttpRequest.newBuilder(uri(node, " REST", "/pipeline"))
+                .header("Authorization", "Bearer " + tokenOf(database))
+                .POST(HttpRequest.BodyPublishers.ofString("[" + command + "," + command + "]"))
+                .build();
+        try (HttpClient http = newHttpClient()) {
+            for (int i = 0; i < ROUNDS; i++) {
+                assertDoneOrBusy(
+                        http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+            }
+        }
+        return null;
+    }
+
+    /** The value changes after each read, so every unread reply keeps a copy of its own. */
+    private Void leaveRepliesUnread(ServerProcess node, String database) throws IOException {
+        try (Client client = client(node, database)) {
+            for (int i = 0; i < IDLE_READERS; i++) {
+                assertThat(sendAndReadOneLine(node, database, "GET read")).matches("\\$[0-9]+|-BUSY .*");
+                assertDoneOrBusy(client.run("SETRANGE read 0 " + i));
+            }
+        }
+        return null;
+    }
+
+    private Void leaveMessagesUnread(ServerProcess node, String database) throws IOException {
+        try (Client client = client(node, database)) {
+            for (int i = 0; i < IDLE_READERS; i++) {
+                assertThat(sendAndReadOneLine(node, database, "SUBSCRIBE c" + i)).isEqualTo("*3");
+                assertDoneOrBusy(Client.text(client.send(Bytes.of("PUBLISH"), Bytes.of("c" + i), LARGE_BYTES)));
+            }
+        }
+        return null;
+    }
+
+    /** Leaves the connection open, with the rest of the reply unread. */
+    private String sendAndReadOneLine(ServerProcess node, String database, String command) throws IOException {
+        Socket socket = new Socket();
+        idle.add(socket);
+        socket.setReceiveBufferSize(4096);
+        socket.connect(address(node, " RESP"));
+        OutputStream out = new BufferedOutputStream(socket.getOutputStream());
+        out.write(("AUTH " + tokenOf(database) + "\r\n" + command + "\r\n").getBytes(StandardCharsets.UTF_8));
+        out.flush();
+        assertThat(readLine(socket.getInputStream())).isEqualTo("+OK");
+        return readLine(socket.getInputStream());
+    }
+
+    private static String readLine(InputStream in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+            line.append((char) next);
+        }
+        return line.toString().strip();
+    }
+
+    private void closeIdle() throws IOException {
+        for (Socket socket = idle.poll(); socket != null; socket = idle.poll()) {
+            socket.close();
+        }
+    }
+
+    private static void assertDoneOrBusy(String reply) {
+        assertThat(reply).containsPattern("OK|BUSY|^[0-9]+$");
+    }
+
+    private ServerProcess start() throws Exception {
+        StringBuilder yaml = new StringBuilder(Configs.singleNode("us-1", folder.resolve("data")));
+        for (String database : List.of("quiet", "a", "b", "c", "d")) {
+            yaml.append("  %s: {home: us, users: {default: {token: %s}}}\n".formatted(database, tokenOf(database)));
+        }
+        Path config = Files.writeString(folder.resolve("node.yaml"), yaml);
+        ServerProcess node = ServerProcess.start(
+                List.of(SourceTree.LAUNCHER.toString(), "server", "--config", config.toString()),
+                Map.of("MERIDIAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx" + NodeBudget.HEAP_BYTES_MIN));
+        var _ = node.awaitLine(line -> line.contains(" has started"));
+        return node;
+    }
+
+    private static String tokenOf(String database) {
+        return "a-very-secret-token-of-" + database;
+    }
+
+    private static Client client(ServerProcess node, String database) {
+        return Client.open(database, address(node, " RESP"), 3, "default", tokenOf(database));
+    }
+
+    private static String set(Client client, String key) {
+        return Client.text(client.send(Bytes.of("SET"), Bytes.of(key), LARGE_BYTES));
+    }
+
+    /** The sum of a metric's series. */
+    private static double metric(ServerProcess node, String name) {
+        try (HttpClient http = newHttpClient()) {
+            HttpRequest request =
+                    HttpRequest.newBuilder(uri(node, ", admin", "/metrics")).build();
+            return http.send(request, HttpResponse.BodyHandlers.ofString())
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith(name + "{"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                    .sum();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
+        }
+    }
+
+    private static HttpClient newHttpClient() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+
+    private static URI uri(ServerProcess node, String port, String path) {
+        return URI.create("http://127.0.0.1:" + address(node, port).getPort() + path);
+    }
+
+    private static InetSocketAddress address(ServerProcess node, String port) {
+        Matcher line = Pattern.compile(port + " \\S*:([0-9]+)").matcher(node.log());
+        assertThat(line.find()).isTrue();
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(line.group(1)));
+    }
+}
