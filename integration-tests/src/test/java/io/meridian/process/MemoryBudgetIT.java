@@ -83,7 +83,8 @@ final class MemoryBudgetIT {
             try {
                 String value = "q".repeat(100_000);
                 for (int i = 0; !load.stream().allMatch(Future::isDone); i++) {
-                    assertThat(Client.text(quiet.send(Bytes.of("SET"), Bytes.of("k"), Bytes.of(i + value)))).isEqualTo("OK");
+                    assertThat(Client.text(quiet.send(Bytes.of("SET"), Bytes.of("k"), Bytes.of(i + value))))
+                            .isEqualTo("OK");
                     assertThat(quiet.run("GET k").equals(i + value)).isTrue();
                 }
                 for (Future<?> each : load) {
@@ -91,7 +92,8 @@ final class MemoryBudgetIT {
                 }
             } catch (UncheckedIOException | ExecutionException failed) {
                 String log = node.log();
-                throw new AssertionError("the node's log ends with: " + log.substring(Math.max(0, log.length() - 1500)), failed);
+                throw new AssertionError(
+                        "the node's log ends with: " + log.substring(Math.max(0, log.length() - 1500)), failed);
             }
 
             node.requireAlive();
@@ -154,7 +156,8 @@ final class MemoryBudgetIT {
     private Void leaveMessagesUnread(ServerProcess node, String database) throws IOException {
         try (Client client = client(node, database)) {
             for (int i = 0; i < IDLE_READERS; i++) {
-                assertThat(sendAndReadOneLine(node, database, "SUBSCRIBE c" + i)).isEqualTo("*3");
+                assertThat(sendAndReadOneLine(node, database, "SUBSCRIBE c" + i))
+                        .isEqualTo("*3");
                 assertDoneOrBusy(Client.text(client.send(Bytes.of("PUBLISH"), Bytes.of("c" + i), LARGE_BYTES)));
             }
         }

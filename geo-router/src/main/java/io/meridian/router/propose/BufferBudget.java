@@ -47,6 +47,9 @@ public final class BufferBudget {
     /** The limit on bytes while the node's budget has no room. */
     private static final long TIGHT_BYTES_MAX = 1 << 20;
 
+    /** A command is in memory twice: in its batch, and in a log entry or a message to the leader. */
+    private static final int COPIES = 2;
+
     private final Backlog backlog;
     private final Set<Backpressure> waitingSessions = new LinkedHashSet<>();
     private long bytes;
@@ -137,14 +140,14 @@ public final class BufferBudget {
         share.weight += weight;
         bytes += size;
         commands++;
-        backlog.resize(bytes);
+        backlog.resize(COPIES * bytes);
     }
 
     /** Releases the budget of one database's answered commands, which had this weight together. */
     public void release(int database, int answered, int weight, long size) {
         commands -= answered;
         bytes -= size;
-        backlog.resize(bytes);
+        backlog.resize(COPIES * bytes);
         Share share = find(database);
         if (share != null) {
             share.bytes -= size;

@@ -5,14 +5,14 @@ import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.budget.Use;
 import io.meridian.testkit.Sources;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.stream.Stream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The lines of heap-ledger.txt, which says how each {@link DeclaredLimit} of bytes counts in a node's heap. */
 final class HeapLedger {
@@ -77,7 +77,8 @@ final class HeapLedger {
         for (DeclaredLimit limit : declared) {
             NAME.matcher(String.join(" ", limit.cells()))
                     .results()
-                    .forEach(name -> named.add(name.group(1) == null ? typeOf(limit) + "." + name.group() : name.group()));
+                    .forEach(name ->
+                            named.add(name.group(1) == null ? typeOf(limit) + "." + name.group() : name.group()));
         }
         return sources.stream()
                 .filter(source -> !source.toString().contains("/io/meridian/edge/"))
@@ -96,7 +97,8 @@ final class HeapLedger {
     List<String> faults() {
         List<String> faults = new ArrayList<>();
         for (DeclaredLimit limit : limits) {
-            if (lines.stream().noneMatch(line -> line.describes(limit) && limitsOf(line).contains(limit))) {
+            if (lines.stream()
+                    .noneMatch(line -> line.describes(limit) && limitsOf(line).contains(limit))) {
                 faults.add("unclassified: " + typeOf(limit) + ": " + limit.subject());
             }
         }
@@ -119,25 +121,32 @@ final class HeapLedger {
     /** A line that has a limit's whole subject describes no other, whose subject is longer. */
     private List<DeclaredLimit> limitsOf(Line line) {
         List<DeclaredLimit> all = limits.stream().filter(line::describes).toList();
-        List<DeclaredLimit> exact = all.stream().filter(limit -> limit.subject().equals(line.subject())).toList();
+        List<DeclaredLimit> exact = all.stream()
+                .filter(limit -> limit.subject().equals(line.subject()))
+                .toList();
         return exact.isEmpty() ? all : exact;
     }
 
     private boolean isBounded(Line line, int steps) {
         return steps > 0
                 && line.after("within").stream()
-                        .allMatch(key ->
-                                lines.stream().anyMatch(other -> other.key().equals(key) && isBounded(other, steps - 1)));
+                        .allMatch(key -> lines.stream()
+                                .anyMatch(other -> other.key().equals(key) && isBounded(other, steps - 1)));
     }
 
     /** The keys, the budget and all reserves of a node with these settings. */
     long sum(long heapBytes, long keyBytes, Limits settings) {
         Map<String, Long> names = Map.of(
-                "heap", heapBytes,
-                "keys", keyBytes,
-                "budget", new NodeBudget(heapBytes, keyBytes, 1).grantedBytesMax(),
-                "body", (long) settings.httpBodyBytes(heapBytes, 1),
-                "reply", (long) settings.replyBytes());
+                "heap",
+                heapBytes,
+                "keys",
+                keyBytes,
+                "budget",
+                new NodeBudget(heapBytes, keyBytes, 1).grantedBytesMax(),
+                "body",
+                (long) settings.httpBodyBytes(heapBytes, 1),
+                "reply",
+                (long) settings.replyBytes());
         long sum = keyBytes;
         for (Line line : lines) {
             for (String expression : line.after("reserve")) {

@@ -30,8 +30,9 @@ final class HeapLedgerTest {
     private static final List<DeclaredLimit> DECLARED =
             SOURCES.stream().flatMap(DeclaredLimit::allIn).toList();
     private static final LimitValues VALUES = new LimitValues(SOURCES);
-    private static final List<DeclaredLimit> LIMITS =
-            Stream.concat(DECLARED.stream(), HeapLedger.undeclared(SOURCES, DECLARED, VALUES)).toList();
+    private static final List<DeclaredLimit> LIMITS = Stream.concat(
+                    DECLARED.stream(), HeapLedger.undeclared(SOURCES, DECLARED, VALUES))
+            .toList();
     private static final String TEXT =
             Sources.read(SourceTree.ROOT.resolve("server/src/test/resources/heap-ledger.txt"));
     private static final HeapLedger LEDGER = new HeapLedger(TEXT, LIMITS, VALUES);
@@ -49,7 +50,8 @@ final class HeapLedgerTest {
     @Test
     void aNewLimitFailsUntilItIsClassified() {
         DeclaredLimit added = DeclaredLimit.parse(Path.of("Buffer.java"), "Limit (resp): New | {BYTES_MAX} | Refused");
-        List<DeclaredLimit> more = Stream.concat(LIMITS.stream(), Stream.of(added)).toList();
+        List<DeclaredLimit> more =
+                Stream.concat(LIMITS.stream(), Stream.of(added)).toList();
 
         assertThat(new HeapLedger(TEXT, more, VALUES).faults()).contains("unclassified: Buffer: New");
         assertThat(new HeapLedger(TEXT + "Buffer: New = within Buffer: New", more, VALUES).faults())
@@ -82,7 +84,8 @@ final class HeapLedgerTest {
 
     @Test
     void noFurtherLimitStaysOutOfTheSum() {
-        assertThat(LEDGER.lines().stream().filter(line -> !line.after("unsummed").isEmpty()))
+        assertThat(LEDGER.lines().stream()
+                        .filter(line -> !line.after("unsummed").isEmpty()))
                 .hasSizeLessThanOrEqualTo(UNSUMMED_MAX);
     }
 
@@ -90,7 +93,9 @@ final class HeapLedgerTest {
     void theProductDrawsEveryUseThatTheLedgerNames() {
         List<String> code = SOURCES.stream().map(Sources::read).toList();
 
-        assertThat(LEDGER.lines().stream().flatMap(line -> line.after("budget").stream()).distinct())
+        assertThat(LEDGER.lines().stream()
+                        .flatMap(line -> line.after("budget").stream())
+                        .distinct())
                 .allMatch(use -> code.stream().anyMatch(source -> source.contains("Use." + Use.valueOf(use))));
     }
 

@@ -61,7 +61,8 @@ public final class GraphqlApi implements Dialect {
     private final CommandTable commands;
     private final RestLimits limits;
     private final LongReads background;
-    private final DocumentCache documents = new DocumentCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR), CACHE_BYTES_PER_DATABASE);
+    private final DocumentCache documents = new DocumentCache(
+            Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR), CACHE_BYTES_PER_DATABASE);
     private @Nullable Compiler compiler;
 
     public GraphqlApi(CommandTable commands, RestLimits limits, LongReads background) {
