@@ -44,7 +44,7 @@ class CaseConversionsTest {
         Files.walkFileTree(Path.of(System.getProperty("meridian.root")), new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                return SKIPPED.contains(folder.getFileName().toString()) || folder.endsWith("services/queue")
+                return SKIPPED.contains(folder.getFileName().toString())
                         ? FileVisitResult.SKIP_SUBTREE
                         : FileVisitResult.CONTINUE;
             }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.destination;
 
+import io.meridian.engine.Casing;
 import io.meridian.metadata.AddressList;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -28,7 +28,7 @@ record AllowRule(AddressList addresses, String name, boolean isLoopback, int fir
         if (rule.contains("://")) {
             throw new IllegalArgumentException(EXPECTED);
         }
-        String text = rule.toLowerCase(Locale.ROOT);
+        String text = Casing.lower(rule);
         int colon = text.lastIndexOf(':');
         boolean hasPorts = colon > 0 && (text.charAt(colon - 1) == ']' || text.indexOf(':') == colon);
         String host = hasPorts ? text.substring(0, colon) : text;

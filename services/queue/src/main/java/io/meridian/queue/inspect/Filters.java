@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.inspect;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Filter.Field;
 import io.meridian.engine.queue.model.Event;
@@ -8,7 +9,6 @@ import io.meridian.engine.queue.model.Progress;
 import io.meridian.queue.paging.Parameters;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +57,7 @@ public final class Filters {
             filter = and(filter, plain.getValue(), parameters.list(plain.getKey()).stream());
         }
         filter = and(filter, Field.URL, parameters.unsplit("url").stream());
-        filter = and(filter, Field.HOST, parameters.list("host").stream().map(host -> host.toLowerCase(Locale.ROOT)));
+        filter = and(filter, Field.HOST, parameters.list("host").stream().map(Casing::lower));
         filter = and(
                 filter,
                 Field.RESPONSE_STATUS,
@@ -97,7 +97,7 @@ public final class Filters {
     }
 
     private static Stream<String> statesOf(String given) {
-        String name = given.toUpperCase(Locale.ROOT);
+        String name = Casing.upper(given);
         return switch (name) {
             case "IN_PROGRESS" ->
                 Stream.of(Event.State.ACTIVE, Event.State.RETRY, Event.State.ERROR)
@@ -117,7 +117,7 @@ public final class Filters {
 
     /** The name that a parameter's value stands for, in any case. */
     public static String oneOf(String parameter, String given, List<String> names) {
-        String name = given.toUpperCase(Locale.ROOT);
+        String name = Casing.upper(given);
         if (!names.contains(name)) {
             throw Parameters.invalid(parameter, "must be one of " + String.join(", ", names));
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.schedule;
 
+import io.meridian.engine.Casing;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.queue.model.Durations;
 import io.meridian.engine.queue.model.QueueError;
@@ -10,7 +11,6 @@ import java.time.ZoneOffset;
 import java.time.zone.ZoneRules;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -149,7 +149,7 @@ final class CronParser {
         }
 
         private int valueOf(String text) {
-            int named = names.indexOf(text.toLowerCase(Locale.ROOT));
+            int named = names.indexOf(Casing.lower(text));
             int value = named >= 0 ? min + named : numberOf(text);
             if (value < min || value > max) {
                 throw invalid("the " + label + " must be from " + min + " to " + max + ", not '" + text + "'");
