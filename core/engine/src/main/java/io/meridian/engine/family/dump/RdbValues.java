@@ -195,13 +195,13 @@ public final class RdbValues {
                     OLD_HASH_WITH_EXPIRIES,
                     HASH_LISTPACK_WITH_EXPIRIES,
                     OLD_HASH_LISTPACK_WITH_EXPIRIES -> new RdbExpiringHash(keys, seed).read(in, type);
-            case STREAM_1, STREAM_2, STREAM_3 -> RdbStream.read(in, type, keys.aheadMillis());
+            case STREAM_1, STREAM_2, STREAM_3 -> RdbStream.read(in, type, keys.aheadMillis(), keys.featureLevel());
             case STREAM_4, STREAM_5 -> {
                 if (keys.featureLevel() < FeatureLevels.LEVEL_2) {
                     throw new CorruptBytesException(
                             "a stream from Redis 8.6 or later needs feature level 2; upgrade all " + "nodes first");
                 }
-                yield RdbStream.read(in, type, keys.aheadMillis());
+                yield RdbStream.read(in, type, keys.aheadMillis(), keys.featureLevel());
             }
         };
     }

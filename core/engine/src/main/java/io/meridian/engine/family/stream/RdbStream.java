@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.rdb.Listpack;
 import io.meridian.engine.rdb.ListpackWriter;
@@ -179,7 +180,7 @@ public final class RdbStream {
     }
 
     /** Reads a stream that follows its type. Throws CorruptBytesException for malformed input. */
-    public static StreamValue read(RdbReader in, RdbType type, long aheadMillis) {
+    public static StreamValue read(RdbReader in, RdbType type, long aheadMillis, int featureLevel) {
         StreamValue stream = new StreamValue();
         for (int left = in.count(); left > 0; left--) {
             StreamId first = id(in.string());
@@ -193,22 +194,32 @@ public final class RdbStream {
             // Skip the first entry's ID, which the entry itself provides.
             var _ = readId(in);
             removed = readId(in);
-            added = in.number();
+            added = readCounter(in, featureLevel);
         }
         check(size == stream.size() && added >= size && !stream.lastId().isAfter(last));
         stream.set(last, removed, added);
         for (int left = in.count(); left > 0; left--) {
             Bytes name = in.string();
             check(!stream.groups().containsKey(name));
-            stream.add(name, readGroup(in, type, stream, aheadMillis));
+            stream.add(name, readGroup(in, type, stream, aheadMillis, featureLevel));
         }
         if (type.isAfter(RdbType.STREAM_3)) {
-            readProducers(in, stream);
+            readProducers(in, stream, featureLevel);
         }
         return stream;
     }
 
-    private static void readProducers(RdbReader in, StreamValue stream) {
+    /**
+     * Reads a counter that a client can set to the maximum, from where commands overflow it. From feature level 5 such
+     * a counter is read as the maximum; below it the stream is refused.
+     */
+    private static long readCounter(RdbReader in, int featureLevel) {
+        long counter = in.number();
+        boolean hasOverflowed = counter < StreamValue.UNKNOWN;
+        return hasOverflowed && featureLevel >= FeatureLevels.LEVEL_5 ? Long.MAX_VALUE : counter;
+    }
+
+    private static void readProducers(RdbReader in, StreamValue stream, int featureLevel) {
         long seconds = in.number();
         long entriesMax = in.number();
         check(seconds >= 1 && seconds <= Producers.SECONDS_MAX);
@@ -227,7 +238,7 @@ public final class RdbStream {
             }
         }
         boolean hasEntries = producers.added() > 0;
-        producers.setCounters(in.number(), in.number());
+        producers.setCounters(readCounter(in, featureLevel), readCounter(in, featureLevel));
         check(producers.added() >= 0 && producers.duplicates() >= 0);
         if (hasEntries || producers.isUsed()) {
             stream.setProducers(producers);
@@ -303,9 +314,10 @@ public final class RdbStream {
         return pairs;
     }
 
-    private static ConsumerGroup readGroup(RdbReader in, RdbType type, StreamValue stream, long aheadMillis) {
+    private static ConsumerGroup readGroup(
+            RdbReader in, RdbType type, StreamValue stream, long aheadMillis, int featureLevel) {
         StreamId last = readId(in);
-        long read = type == RdbType.STREAM_1 ? stream.addedUpTo(last) : in.number();
+        long read = type == RdbType.STREAM_1 ? stream.addedUpTo(last) : readCounter(in, featureLevel);
         check(read >= StreamValue.UNKNOWN);
         ConsumerGroup group = new ConsumerGroup(last, read);
         TreeMap<StreamId, byte[]> ownerless = new TreeMap<>();
