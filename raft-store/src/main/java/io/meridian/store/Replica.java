@@ -208,7 +208,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         this.members = new Members(context, this, raft, folder, freshness, applier, batcher, segments.repair());
         this.gate =
                 new SleepGate(context, sleep, new ExpiryWaits(context, state, clock, sleep), batcher, members::refusal);
-        this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate);
+        this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate, context.disk());
 
         // The periodic work, and recovery.
         this.snapshots = new SnapshotSchedule(
@@ -260,7 +260,9 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
                 context, group, state, freshness, clock, members, offline, readIndexes, newest, counters);
         this.offers = new SnapshotOffers(
                 context, folder, sleep, snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
-        sleep.cold().repairFrom(new ValueRepair(context, this::membership, sleep, snapshots));
+        ValueRepair valueRepair = new ValueRepair(context, raft, batcher, snapshots);
+        sleep.cold().repairFrom(valueRepair);
+        sleep.cold().writes().recordIn(valueRepair);
         applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
         sleep.resignWith(this::stepDown);
     }

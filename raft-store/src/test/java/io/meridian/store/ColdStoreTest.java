@@ -8,6 +8,8 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ValueVersion;
+import io.meridian.engine.entry.EntryReader;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.failpoint.Failpoint;
 import io.meridian.store.backup.Backup;
@@ -21,11 +23,13 @@ import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.RestorePoint;
 import io.meridian.store.cold.ColdFile;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.log.Folders;
 import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.spill.ReplicaColdValues;
 import io.meridian.store.spill.SpillScheduler;
 import io.meridian.testkit.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -40,7 +44,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,10 +63,14 @@ final class ColdStoreTest {
     Path directory;
 
     private final TestClient client = new TestClient();
+    private long freeBytesMin;
 
     private StoreCluster filled(List<String> voters, List<String> learners) throws IOException, StoreException {
         StoreCluster cluster = new StoreCluster(directory, voters, learners);
-        cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000).withMemoryBytesMax(LIMIT));
+        cluster.tuning(cluster.tuning()
+                .withElectionTimeoutMillis(1_000)
+                .withMemoryBytesMax(LIMIT)
+                .withFreeBytesMin(freeBytesMin));
         cluster.setUp(ColdStoreTest::enableColdValues);
         cluster.startAll();
         forKeys(cluster, KEYS, i -> "SET k" + i + " " + VALUE + i);
@@ -115,10 +125,22 @@ final class ColdStoreTest {
         }
     }
 
+    private static Reply unreadable(String key) {
+        return new ValueVersion(0, 0, Bytes.of(key), 0).unreadable();
+    }
+
+    /** Every link to a cold file: the replica's own, and those of its snapshots. */
+    private static List<Path> coldLinks(StoreCluster cluster, String node) throws IOException {
+        try (Stream<Path> files = Files.walk(cluster.groupDirectoryOf(node))) {
+            return files.filter(file -> ColdFile.isName(file.getFileName().toString()))
+                    .toList();
+        }
+    }
+
     private static List<Integer> unreadableKeys(Replica replica) {
         return IntStream.range(0, KEYS)
                 .filter(i -> replica.read(0, 0, TestClient.query("GET k" + i).answering())
-                        .equals(Errors.VALUE_UNREADABLE))
+                        .equals(unreadable("k" + i)))
                 .boxed()
                 .toList();
     }
@@ -349,27 +371,217 @@ final class ColdStoreTest {
 
     @Test
     @Tag("long")
-    void aSoleReplicaStopsAtAWriteToADamagedValueUntilItMaySkipIt() throws Exception {
+    void aWriteThatFailedOnASoleReplicaFailsInEveryReplay() throws Exception {
         try (StoreCluster cluster = filled(List.of("a"), List.of())) {
-            cluster.compactLog();
-            damage(cluster, "a");
-            List<Integer> lost = unreadableKeys(cluster.replica("a"));
-            String write = "APPEND k" + lost.getFirst() + " x";
-            var _ = client.send(cluster.replica("a"), write);
-            Await.until(
-                    "the replica stops",
-                    () -> cluster.replica("a").status().problem().orElse("").contains("raft.skip-unreadable-values"));
+            // No snapshot has the file, so a replay can read the value.
+            cluster.replica("a").sleep().cold().force(() -> true);
+            damage(cluster, "a", "k0");
+
+            assertThat(client.run(cluster, "APPEND k0 x", "APPEND k1 x").replies())
+                    .containsExactly(unreadable("k0"), Reply.Int.of(VALUE.length() + 2L));
+            long index = cluster.replica("a").state().appliedIndex();
+            assertThat(sectionsOf(cluster.replica("a"), index)).hasAtLeastOneElementOfType(Section.Unreadable.class);
 
             cluster.crash("a");
-            cluster.setUp(store -> {
-                enableColdValues(store);
-                store.sleep().cold().skipUnreadable(true);
-            });
+            Replica restarted = cluster.start("a").replica();
+            assertThat(client.run(cluster, "APPEND k0 y").replies()).containsExactly(Reply.Int.of(VALUE.length() + 2L));
+            assertThat(sectionsOf(restarted, index)).hasAtLeastOneElementOfType(Section.Unreadable.class);
+        }
+    }
+
+    /** An entry as the archive gets it. */
+    private static List<Section> sectionsOf(Replica replica, long index) {
+        ByteBuffer content =
+                replica.source().entry(index).orElseThrow().content().duplicate();
+        byte[] bytes = new byte[content.remaining()];
+        content.get(bytes);
+        return EntryReader.open(Bytes.of(bytes)).sections();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aSoleReplicaReplaysAcknowledgedWritesWhoseValuesWereDamagedSince(boolean losesCopies) throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.replica("a").sleep().cold().force(() -> true);
+            cluster.compactLog();
+            client.run(cluster, "APPEND k0 x", "EVAL redis.call('SET','copy',redis.call('GET','k1')) 0");
+            cluster.crash("a");
+            for (Path link : coldLinks(cluster, "a")) {
+                Files.write(link, new byte[0]);
+            }
+
+            if (losesCopies) {
+                Folders.deleteAll(cluster.groupDirectoryOf("a").resolve("replay"));
+                cluster.start("a");
+                Await.until(
+                        "the replica stops rather than lose a write",
+                        () -> cluster.replica("a").status().problem().orElse("").contains("key \"k0\" of database 0"));
+                cluster.crash("a");
+                cluster.setUp(store -> {
+                    enableColdValues(store);
+                    store.sleep().cold().skipUnreadable(true);
+                });
+            }
             cluster.start("a");
 
-            assertThat(client.run(cluster, write).replies()).containsExactly(Errors.VALUE_UNREADABLE);
-            lost.forEach(i -> client.run(cluster, "SET k" + i + " " + VALUE + i));
+            assertThat(client.run(cluster, "APPEND k0 y", "APPEND copy y", "APPEND k2 y")
+                            .replies())
+                    .containsExactly(
+                            losesCopies ? unreadable("k0") : Reply.Int.of(VALUE.length() + 3L),
+                            Reply.Int.of(losesCopies ? 1 : VALUE.length() + 2L),
+                            unreadable("k2"));
+            cluster.compactLog();
+            Await.until(
+                    "the copies are deleted",
+                    () -> Objects.requireNonNullElse(
+                                            cluster.groupDirectoryOf("a")
+                                                    .resolve("replay")
+                                                    .toFile()
+                                                    .list(),
+                                            new String[0])
+                                    .length
+                            == 0);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aValueThatNoReplicaHasIsDeclaredLostSoThatANewOneCanJoin() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.replica("a").sleep().cold().force(() -> true);
+            cluster.compactLog();
+            damage(cluster, "a", "k0");
+            assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
+
+            cluster.addLearner("far");
+            Replica joined = cluster.start("far").replica();
+
+            Await.until("it has a snapshot", () -> joined.counters().snapshotsLoaded() > 0 && joined.isServing());
+            assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
+            cluster.awaitEqualDigests();
+            assertThat(unreadableKeys(joined)).containsExactly(0);
+            Await.until("it reports the key", () -> coldOf(cluster, "far").unreadableCount() == 1);
+            client.run(cluster, "SET k0 " + VALUE + 0);
+            cluster.awaitEqualDigests();
+            assertValues(joined, "");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aValueThatIsDamagedOnAllReplicasIsDeclaredLost() throws Exception {
+        List<String> nodes = List.of("a", "b", "c");
+        try (StoreCluster cluster = filled(nodes, List.of())) {
+            nodes.forEach(node -> cluster.replica(node).sleep().cold().force(() -> true));
+            cluster.compactLog();
+            for (String node : nodes) {
+                damage(cluster, node, "k0");
+            }
+
+            assertThat(unreadableKeys(cluster.leader())).containsExactly(0);
+
+            Await.until(
+                    "it is lost",
+                    () -> nodes.stream()
+                            .allMatch(node -> cluster.replica(node)
+                                            .state()
+                                            .read(group -> group.coldValues().lostCount())
+                                    == 1));
+            assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
+            cluster.awaitEqualDigests();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aVoterWhoseFilesAreMissingStartsAndIsRepaired() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a", "b", "c"), List.of())) {
+            cluster.compactLog();
+            cluster.crash("c");
+            for (Path link : coldLinks(cluster, "c")) {
+                Files.delete(link);
+            }
+
+            Replica repaired = cluster.start("c").replica();
+
+            Await.until(
+                    "it is repaired",
+                    () -> repaired.isServing()
+                            && !repaired.sleep().cold().folder().hasSuspect());
+            assertValues(repaired, "");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void oneLinkToAFileStandsInForTheOther(boolean losesOwnLinks) throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.replica("a").sleep().cold().force(() -> true);
+            cluster.compactLog();
+            for (Path link : coldLinks(cluster, "a")) {
+                if (Objects.requireNonNull(link.getParent()).endsWith("cold") == losesOwnLinks) {
+                    Files.delete(link);
+                }
+            }
+
             assertValues(cluster.replica("a"), "");
+            cluster.crash("a");
+            assertValues(cluster.start("a").replica(), "");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSoleReplicaWhoseFilesAreMissingStartsAndNamesTheirKeys() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.replica("a").sleep().cold().force(() -> true);
+            client.run(cluster, "SET small kept");
+            cluster.compactLog();
+            cluster.crash("a");
+            for (Path link : coldLinks(cluster, "a")) {
+                Files.delete(link);
+            }
+
+            cluster.start("a");
+
+            assertThat(client.run(cluster, "APPEND small !").replies()).containsExactly(Reply.Int.of(5));
+            assertThat(unreadableKeys(cluster.replica("a"))).hasSize(KEYS);
+            Await.until("the damage is reported", () -> coldOf(cluster, "a").unreadableCount() == KEYS);
+            assertThat(coldOf(cluster, "a").unreadable(1).getFirst().describe()).matches("key \"k\\d+\" of database 0");
+            cluster.compactLog();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void deletedValuesLeaveAFullDisk() throws Exception {
+        freeBytesMin = 256 << 20;
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.replica("a").sleep().cold().force(() -> true);
+            cluster.compactLog();
+            cluster.running("a").store().failpoints().arm(Failpoint.DISK_LOW);
+            Await.until("the disk is low", () -> !coldOf(cluster, "a").canSpill());
+
+            forKeys(cluster, KEYS, i -> "DEL k" + (i % 3 == 0 ? i : 0));
+
+            Await.until("no link keeps the garbage", () -> {
+                try {
+                    return coldLinks(cluster, "a").stream()
+                                    .collect(Collectors.toMap(
+                                            Path::getFileName,
+                                            link -> link.toFile().length(),
+                                            Math::max))
+                                    .values()
+                                    .stream()
+                                    .mapToLong(Long::longValue)
+                                    .sum()
+                            < 8_000_000;
+                } catch (IOException | UncheckedIOException _) {
+                    return false; // A snapshot was replaced during the walk.
+                }
+            });
         }
     }
 

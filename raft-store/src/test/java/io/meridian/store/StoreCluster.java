@@ -160,6 +160,15 @@ public final class StoreCluster implements AutoCloseable {
                 .forEach(replica -> replica.members().setDesired(membership, preferredLeader));
     }
 
+    /** Adds a learner in the next topology version, which running nodes learn immediately. */
+    void addLearner(String node) {
+        List<String> learners = new ArrayList<>(membership.learners());
+        learners.add(node);
+        membership =
+                new Membership(GROUP, membership.voters(), learners, membership.version() + 1, membership.lineage());
+        replicas().forEach(replica -> replica.members().setDesired(membership, preferredLeader));
+    }
+
     /** Marks learners as departing in the next topology version, which running nodes learn immediately. */
     void depart(String... learners) {
         membership = new Membership(

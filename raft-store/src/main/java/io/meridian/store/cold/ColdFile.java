@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
@@ -36,7 +37,22 @@ public final class ColdFile {
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9a-f]{16}");
     private static final int CHECKED_BYTES = 256 << 10;
 
+    /** The file was read, and its content is wrong. */
+    private static final class DamageException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamageException(String message) {
+            super(message);
+        }
+    }
+
     private ColdFile() {}
+
+    /** Whether a read failed for good: the record is changed or gone, rather than out of reach for now. */
+    static boolean isDamage(ColdValueException failed, Path folder) {
+        return failed.getCause() instanceof DamageException
+                || (failed.getCause() instanceof NoSuchFileException && Files.isDirectory(folder));
+    }
 
     public static String nameOf(long id) {
         return PREFIX + HexFormat.of().toHexDigits(id);
@@ -79,7 +95,7 @@ public final class ColdFile {
             Bytes bytes = Bytes.of(fill(ByteBuffer.allocate(record.length()), file, record.offset())
                     .array());
             if (checksumOf(bytes) != record.checksum()) {
-                throw new IOException("its checksum is wrong");
+                throw new DamageException("its checksum is wrong");
             }
             return bytes;
         } catch (IOException failed) {
@@ -115,10 +131,10 @@ public final class ColdFile {
         }
     }
 
-    private static ByteBuffer fill(ByteBuffer buffer, FileChannel file, long offset) throws IOException {
+    static ByteBuffer fill(ByteBuffer buffer, FileChannel file, long offset) throws IOException {
         while (buffer.hasRemaining()) {
             if (file.read(buffer, offset + buffer.position()) < 0) {
-                throw new IOException("the file is too short");
+                throw new DamageException("the file is too short");
             }
         }
         return buffer.flip();

@@ -131,6 +131,16 @@ public final class ColdFolder {
         }
     }
 
+    /** Reads a record, and returns whether it is damaged or missing for good. */
+    public boolean isDamaged(ColdRecord record) {
+        try {
+            var _ = read(record);
+            return false;
+        } catch (ColdValueException failed) {
+            return has(record.file()) && ColdFile.isDamage(failed, directory);
+        }
+    }
+
     /** Whether the newest snapshot has been found, since the last call, to lack a file or to link a damaged one. */
     public boolean pollSnapshotDamage() {
         return isSnapshotDamaged.getAndSet(false);
@@ -318,6 +328,9 @@ public final class ColdFolder {
                 isSnapshotDamaged.set(true);
             }
         });
+        if (!liveBytes.isEmpty()) {
+            Files.createDirectories(directory);
+        }
         for (File file : List.copyOf(files.values())) {
             if (file.isLeftover) {
                 files.remove(file.id);
@@ -340,11 +353,10 @@ public final class ColdFolder {
      * The files whose live records should be copied to a new one: suspects, those that are half garbage, and small
      * ones. Nothing more is appended to them.
      *
-     * @param roomBytes how much may be copied. Only a file that is copied completely frees space, so the emptiest go
-     *     first
-     * @param isDiskLow whether an eighth of garbage is enough, in a file of any size
+     * <p>Only a file that is copied completely frees space, so the emptiest go first. On a low disk an eighth of garbage
+     * is enough, in a file of any size.
      */
-    Set<Long> chooseToCompact(Map<Long, Long> liveBytes, long roomBytes, boolean isDiskLow) {
+    Set<Long> chooseToCompact(Map<Long, Long> liveBytes, CompactionRoom room) {
         record Used(File file, long bytes, long liveBytes, boolean isSuspect) {}
         List<Used> used = files.values().stream()
                 .filter(file -> liveBytes.containsKey(file.id))
@@ -354,13 +366,14 @@ public final class ColdFolder {
         boolean mergesSmall =
                 used.stream().filter(one -> one.bytes < SMALL_FILE_BYTES).count() > SMALL_FILES_MAX;
         Set<Long> chosen = new TreeSet<>();
-        long leftBytes = roomBytes;
+        long copiedBytes = 0;
         for (Used one : used) {
-            boolean isWasteful = isDiskLow
+            boolean isWasteful = room.isDiskLow()
                     ? one.liveBytes < one.bytes - one.bytes / 8
                     : one.bytes < SMALL_FILE_BYTES ? mergesSmall : one.liveBytes < one.bytes / 2;
-            if ((one.isSuspect || isWasteful) && one.liveBytes <= leftBytes) {
-                leftBytes -= one.liveBytes;
+            if ((one.isSuspect || isWasteful)
+                    && copiedBytes + one.liveBytes <= (one.file.isSaved ? room.savedBytes() : room.bytes())) {
+                copiedBytes += one.liveBytes;
                 seal(one.file);
                 chosen.add(one.file.id);
             }

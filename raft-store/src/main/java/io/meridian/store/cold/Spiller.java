@@ -2,6 +2,7 @@
 package io.meridian.store.cold;
 
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.Spill;
@@ -42,20 +43,23 @@ public final class Spiller {
 
     /** Copies the live records out of the files that need it, on a disk with ample space. */
     public UnreadableValues compact(BooleanSupplier mayContinue) throws IOException {
-        return compact(Long.MAX_VALUE, false, mayContinue);
+        return compact(CompactionRoom.AMPLE, mayContinue);
     }
 
     /**
      * Copies the live records out of the files that need it.
      *
-     * @param roomBytes how much may be copied
-     * @param isDiskLow whether a little garbage is worth the work
      * @param mayContinue is asked before each step
      */
-    public UnreadableValues compact(long roomBytes, boolean isDiskLow, BooleanSupplier mayContinue) throws IOException {
+    public UnreadableValues compact(CompactionRoom room, BooleanSupplier mayContinue) throws IOException {
         Set<Long> files =
-                folder.chooseToCompact(state.read(group -> group.coldValues().liveBytes()), roomBytes, isDiskLow);
+                folder.chooseToCompact(state.read(group -> group.coldValues().liveBytes()), room);
         return files.isEmpty() ? UnreadableValues.NONE : sweep(cold -> cold.beginCompaction(files), mayContinue);
+    }
+
+    /** Finds the values that the log has declared lost. */
+    public UnreadableValues findLost(BooleanSupplier mayContinue) throws IOException {
+        return sweep(cold -> cold.beginCompaction(Set.of(ColdRecord.LOST.file())), mayContinue);
     }
 
     private UnreadableValues sweep(Function<ColdValues, ColdValues.Sweep> begin, BooleanSupplier mayContinue)

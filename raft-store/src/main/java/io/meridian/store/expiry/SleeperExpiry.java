@@ -3,6 +3,8 @@ package io.meridian.store.expiry;
 
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.database.SleepingKeys;
+import io.meridian.store.files.DiskSpace;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepGate;
@@ -16,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  * Decides when a sleeping database wakes so that its expired keys are removed. Thread-safe.
  *
  * <p>Reads hide such keys anyway, so {@link ActiveExpiry} visits only what is resident on the leader. The leader wakes
- * a database an hour after its first key has expired. It does so at once if any replica has it in memory, and a replica
- * wakes it if its clients listen to the database's changes.
+ * a database an hour after its first key has expired. It does so at once if any replica has it in memory, or if the disk is full
+ * and many of its keys have expired, and a replica wakes it if its clients listen to the database's changes.
  */
 public final class SleeperExpiry {
     private static final long VISIT_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -35,12 +37,15 @@ public final class SleeperExpiry {
     private final Batcher batcher;
     private final ReplicaSleep sleep;
     private final SleepGate gate;
+    private final DiskSpace disk;
     private volatile List<Integer> overdue = List.of();
     private volatile long failedMillis;
     // Guarded by the monitor.
     private int position;
 
-    public SleeperExpiry(AppliedState state, GroupClock clock, Batcher batcher, ReplicaSleep sleep, SleepGate gate) {
+    public SleeperExpiry(
+            AppliedState state, GroupClock clock, Batcher batcher, ReplicaSleep sleep, SleepGate gate, DiskSpace disk) {
+        this.disk = disk;
         this.state = state;
         this.clock = clock;
         this.batcher = batcher;
@@ -64,13 +69,26 @@ public final class SleeperExpiry {
         List<Integer> wanted = new ArrayList<>(0);
         position = group.activeExpiry().forEachDueSleeper(position, now, (database, firstExpiry) -> {
             // One at a time, because thousands are due together after an outage.
-            boolean isVisited = leads && now - firstExpiry > VISIT_MILLIS && wanted.isEmpty() && !sleep.isAnyWaking();
+            boolean isVisited = leads
+                    && (now - firstExpiry > VISIT_MILLIS || (disk.isLow() && isMostlyExpired(database, now)))
+                    && wanted.isEmpty()
+                    && !sleep.isAnyWaking();
             if ((isVisited || group.effects().wantsExpiries(database))
                     && sleep.repair().problemOf(database).isEmpty()) {
                 wanted.add(database);
             }
         });
         return wanted;
+    }
+
+    /** Whether a wake is likely to free disk space. What is left of the database needs room in the next snapshot. */
+    private boolean isMostlyExpired(int database, long nowMillis) {
+        SleepingKeys stub = sleep.stubOf(database);
+        return stub != null
+                && stub.numbered().stream()
+                        .anyMatch(counts -> 2 * counts.expiring() >= counts.size()
+                                && counts.meanExpiry() <= nowMillis
+                                && 2 * counts.bytes() >= stub.bytes());
     }
 
     private void wake(int database) {

@@ -9,8 +9,10 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -48,6 +50,8 @@ public final class SegmentLog implements Closeable {
     private final int segmentBytes;
     private final Executor remover;
     private volatile Contents contents;
+    // As it is on disk.
+    private volatile Manifest manifest;
     // The small entries read last; a replica that is catching up asks for their neighbours next.
     private volatile @Nullable Loaded lastLoaded;
     // These fields are guarded by the monitor.
@@ -87,7 +91,8 @@ public final class SegmentLog implements Closeable {
         void make() throws IOException;
     }
 
-    private SegmentLog(LogDisk disk, int segmentBytes, Executor remover, Contents contents) {
+    private SegmentLog(LogDisk disk, int segmentBytes, Executor remover, Contents contents, Manifest manifest) {
+        this.manifest = manifest;
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.remover = remover;
@@ -140,7 +145,8 @@ public final class SegmentLog implements Closeable {
         for (String name : unlisted) {
             disk.delete(name);
         }
-        return new SegmentLog(disk, segmentBytes, remover, new Contents(manifest.firstIndex(), List.copyOf(segments)));
+        return new SegmentLog(
+                disk, segmentBytes, remover, new Contents(manifest.firstIndex(), List.copyOf(segments)), manifest);
     }
 
     /**
@@ -164,8 +170,8 @@ public final class SegmentLog implements Closeable {
             for (Manifest.Listed listed : manifest.segments()) {
                 segments.add(SegmentScan.read(disk, listed, manifest.firstIndex(), _ -> {}));
             }
-            SegmentLog log =
-                    new SegmentLog(disk, SEGMENT_BYTES, Runnable::run, new Contents(manifest.firstIndex(), segments));
+            SegmentLog log = new SegmentLog(
+                    disk, SEGMENT_BYTES, Runnable::run, new Contents(manifest.firstIndex(), segments), manifest);
             return new Extent(
                     log.firstIndex(),
                     log.lastIndex(),
@@ -212,6 +218,11 @@ public final class SegmentLog implements Closeable {
      * @throws IOException also if the entry is damaged
      */
     public Optional<LogRecord> read(long index) throws IOException {
+        Amendment amendment = manifest.amendments().get(index);
+        return amendment == null ? readOriginal(index) : readOriginal(index).map(amendment::applyTo);
+    }
+
+    private Optional<LogRecord> readOriginal(long index) throws IOException {
         LogSegment segment = contents.segmentOf(index);
         if (segment == null) {
             return Optional.empty();
@@ -222,7 +233,7 @@ public final class SegmentLog implements Closeable {
             if (segment.equals(contents.segmentOf(index))) {
                 throw failed;
             }
-            return read(index); // It was removed and its file deleted.
+            return readOriginal(index); // It was removed and its file deleted.
         }
     }
 
@@ -279,6 +290,17 @@ public final class SegmentLog implements Closeable {
         if (!records.isEmpty()) {
             change(() -> writerWithSpace().append(records));
         }
+    }
+
+    /**
+     * Gives an entry a content that differs only in its first bytes, and may be longer. The manifest holds the
+     * difference, so each call rewrites all amendments of the log.
+     */
+    public synchronized void amend(long index, ByteBuffer content) throws IOException {
+        LogRecord original = readOriginal(index).orElseThrow(() -> new IOException("the log lacks entry " + index));
+        Map<Long, Amendment> amendments = new TreeMap<>(manifest.amendments());
+        amendments.put(index, Amendment.between(original.content(), content));
+        change(() -> replace(new Manifest(manifest.firstIndex(), manifest.segments(), amendments)));
     }
 
     private SegmentWriter writerWithSpace() throws IOException {
@@ -352,7 +374,9 @@ public final class SegmentLog implements Closeable {
             kept.add(open);
             listed.add(new Manifest.Listed(open.firstIndex(), Manifest.OPEN, open.salt()));
         }
-        new Manifest(firstIndex, listed).write(disk);
+        Map<Long, Amendment> amendments = new TreeMap<>(manifest.amendments());
+        amendments.keySet().removeIf(index -> index < firstIndex || index > lastIndex);
+        replace(new Manifest(firstIndex, listed, amendments));
         if (open == null && !kept.isEmpty()) {
             kept.getLast().truncateAfter(lastIndex);
         }
@@ -360,6 +384,11 @@ public final class SegmentLog implements Closeable {
         if (!dropped.isEmpty()) {
             removals = removals.thenRunAsync(() -> dropped.forEach(this::remove), remover);
         }
+    }
+
+    private void replace(Manifest next) throws IOException {
+        next.write(disk);
+        manifest = next;
     }
 
     private void remove(String name) {

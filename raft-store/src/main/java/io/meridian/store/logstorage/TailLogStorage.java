@@ -12,6 +12,7 @@ import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import io.meridian.time.NodeClock;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,6 +210,13 @@ public final class TailLogStorage implements LogStorage {
             tail.add(entries);
         }
         return entries.size();
+    }
+
+    /** Changes an entry's data, in memory and on disk; see {@link SegmentLog#amend}. Any thread. */
+    public void amend(LogEntry entry, ByteBuffer data) throws IOException {
+        entry.setData(data);
+        log().amend(entry.getId().getIndex(), data);
+        tail.resetTo(0);
     }
 
     private boolean change(Change change) {

@@ -2,6 +2,7 @@
 package io.meridian.store.raft;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -19,6 +20,8 @@ import io.meridian.store.snapshot.ChecksummedSnapshots;
 import io.meridian.store.snapshot.RetainedSnapshots;
 import io.meridian.store.snapshot.SnapshotInbox;
 import io.meridian.time.NodeClock;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -72,6 +75,11 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
     long firstIndex() {
         TailLogStorage open = log;
         return open == null ? 1 : open.getFirstLogIndex();
+    }
+
+    /** See {@link TailLogStorage#amend}. */
+    void amend(LogEntry entry, ByteBuffer data) throws IOException {
+        Objects.requireNonNull(log).amend(entry, data);
     }
 
     /** See {@link TailLogStorage#bytesAfter}. */

@@ -13,6 +13,7 @@ import io.meridian.store.snapshot.LogSinceSnapshot;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.DatabaseWalk;
+import io.meridian.store.state.StateMemory;
 import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,6 +49,8 @@ public final class SnapshotSchedule {
     /** The least time between a snapshot and the next one that only records sleeping databases. */
     private static final long SLEPT_MILLIS = 30_000;
 
+    private static final long REMOVED_BYTES_MIN = 1 << 20;
+
     private final String group;
     private final NodeClock nodeClock;
     private final SnapshotCadence cadence;
@@ -67,10 +70,13 @@ public final class SnapshotSchedule {
     private volatile boolean hasFailed;
     // The state's heap size when the last failed snapshot started.
     private volatile long failedBytes;
+    // The most that dataBytes has been since the newest snapshot began.
+    private volatile long peakDataBytes;
     private volatile boolean lacksSpace;
     private volatile boolean waitsForDigest;
     private volatile boolean needsEntry;
     private volatile boolean isSleepUrgent;
+    private volatile boolean isNewestDamaged;
     private volatile long walkRefusedNanos;
     // The bytes of log that the newest snapshot also covers. Raft keeps them until the next one, unless the disk needs
     // the space. Unknown after a restart.
@@ -121,6 +127,7 @@ public final class SnapshotSchedule {
      */
     public void tick(boolean isLeading, long shrunkBytesMax) {
         others.tick();
+        peakDataBytes = Math.max(peakDataBytes, dataBytes());
         if (retention.tick(isLeading, files.transferBytes()) && needsSpace()) {
             keptBytes = Long.MAX_VALUE;
         }
@@ -158,7 +165,8 @@ public final class SnapshotSchedule {
         boolean hasSlept = hasSlept();
         needsEntry = hasSlept && mayBegin() && hasNothingToSave();
         boolean isDue = isDue() || (hasSlept && !needsEntry);
-        boolean isWanted = mayBegin() && (hasShrunk || (isDue && !(isLogNeeded && mayKeepMore())));
+        boolean isWanted =
+                mayBegin() && (hasShrunk || (isDue && isNewestDamaged) || (isDue && !(isLogNeeded && mayKeepMore())));
         // Only one walk can run at a time, and a digest must be taken at exactly its index.
         boolean isDigestPending = applier.digestCoordinator().isRequested();
         if (isWanted && !isDigestPending) {
@@ -176,6 +184,7 @@ public final class SnapshotSchedule {
         long bytes = files.sleep().unsavedBytes().get();
         if (bytes <= 0) {
             isSleepUrgent = false;
+            isNewestDamaged = false;
             return false;
         }
         return isSleepUrgent
@@ -185,6 +194,13 @@ public final class SnapshotSchedule {
 
     /** Has the databases that are asleep now recorded in a snapshot without delay. */
     public void saveSleepersSoon() {
+        isSleepUrgent = true;
+    }
+
+    /** Replaces a damaged snapshot without delay. A replica that waits for it would otherwise keep it in place. */
+    void replaceDamaged() {
+        files.sleep().unsavedBytes().incrementAndGet();
+        isNewestDamaged = true;
         isSleepUrgent = true;
     }
 
@@ -263,7 +279,21 @@ public final class SnapshotSchedule {
     }
 
     private boolean isDue() {
-        return isWorthwhile(weightedBytes(), sinceMillis()) || wouldFreeSpace();
+        return isWorthwhile(weightedBytes(), sinceMillis()) || wouldFreeSpace() || hasRemovalsToSave();
+    }
+
+    /** The size of all keys and values, including those that are asleep or cold. */
+    private long dataBytes() {
+        StateMemory memory = state.memory();
+        return memory.residentBytes() + memory.sleepingBytes() + memory.coldBytes();
+    }
+
+    /**
+     * Whether the disk is full, and so much has been removed since the last snapshot that another is worth writing. The
+     * removed data may be in that snapshot, in the files that it links, or in the log.
+     */
+    private boolean hasRemovalsToSave() {
+        return needsSpace() && peakDataBytes - dataBytes() > Math.max(REMOVED_BYTES_MIN, state.memoryBytes() / 16);
     }
 
     /** The log since the last snapshot. While the disk has space, records of topics may count for less. */
@@ -292,13 +322,13 @@ public final class SnapshotSchedule {
         return disk.isLow() || raft.lacksSpace();
     }
 
-    /** Whether disk space is short and the next snapshot would be much smaller than the last. On a full disk, an eighth less is enough. */
+    /** Whether disk space is short and the next snapshot would be much smaller than the last. */
     private boolean wouldFreeSpace() {
         SnapshotFiles.Size newest = files.newest();
         // The snapshot must not use up the space that writes still have.
         return (needsSpace() || (disk.isShort() && disk.hadSpaceFor(newest.fileBytesOf(state.memoryBytes()))))
                 && newest.fileBytes() > cadence.shortLogBytes(0)
-                && state.memoryBytes() < newest.memoryBytes() / 8 * (needsSpace() ? 7 : 4);
+                && state.memoryBytes() < newest.memoryBytes() / 2;
     }
 
     /**
@@ -356,8 +386,14 @@ public final class SnapshotSchedule {
             return;
         }
         long memoryBytes = state.memoryBytes();
+        long dataBytes = dataBytes();
         try {
-            raft.get().snapshot(status -> finished(status, onlyCompacts, memoryBytes, whenDone));
+            raft.get().snapshot(status -> {
+                if (status.isOk()) {
+                    peakDataBytes = dataBytes;
+                }
+                finished(status, onlyCompacts, memoryBytes, whenDone);
+            });
         } catch (RuntimeException refused) { // one of JRaft's pools is full
             finished(new Status(RaftError.EBUSY, "%s", refused.toString()), onlyCompacts, memoryBytes, whenDone);
         }

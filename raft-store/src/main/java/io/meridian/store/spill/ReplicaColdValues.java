@@ -13,6 +13,7 @@ import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import io.meridian.store.cold.ColdFile;
 import io.meridian.store.cold.ColdFolder;
+import io.meridian.store.cold.CompactionRoom;
 import io.meridian.store.cold.Spiller;
 import io.meridian.store.cold.UnreadableValues;
 import io.meridian.store.common.Callbacks;
@@ -40,7 +41,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +73,9 @@ public final class ReplicaColdValues implements ColdStorage {
     private final AppliedState state;
     private final SpillScheduler node;
     private final ColdFolder folder;
+    private final Path snapshots;
     private final Spiller spiller;
+    private final UnreadableWrites writes;
     private final Runnable makeRoom;
     private final LongConsumer onDeleted;
     // Held while a snapshot is loaded, whose files the state does not refer to yet, and while files are deleted.
@@ -80,6 +85,7 @@ public final class ReplicaColdValues implements ColdStorage {
     private volatile @Nullable Peers peers;
     private volatile boolean isClosed;
     private volatile UnreadableValues unreadable = UnreadableValues.NONE;
+    private volatile UnreadableValues lost = UnreadableValues.NONE;
     private volatile long nextMaintenanceNanos;
     private volatile long nextRecoveryNanos;
     private volatile long recoveryPauseNanos = RECOVERY_NANOS;
@@ -119,14 +125,15 @@ public final class ReplicaColdValues implements ColdStorage {
         this.group = group;
         this.state = state;
         this.node = node;
-        Path snapshots = directory.resolveSibling("snapshot");
+        this.snapshots = directory.resolveSibling("snapshot");
         this.folder = new ColdFolder(
                 directory,
                 node.random::nextLong,
-                () -> Optional.of(ReplicaFolder.snapshotsIn(snapshots))
-                        .filter(indexes -> !indexes.isEmpty())
-                        .map(indexes -> ReplicaFolder.snapshotIn(snapshots, indexes.last())));
+                () -> Optional.of(newestSnapshot())
+                        .filter(index -> index > 0)
+                        .map(index -> ReplicaFolder.snapshotIn(snapshots, index)));
         this.spiller = new Spiller(state, folder);
+        this.writes = new UnreadableWrites(group, directory.resolveSibling("replay"), state, node, folder);
         this.makeRoom = makeRoom;
         this.onDeleted = onDeleted;
         this.nextMaintenanceNanos = node.clock.nanos();
@@ -138,6 +145,7 @@ public final class ReplicaColdValues implements ColdStorage {
     /** Deletes the files of an earlier run, and starts to serve the state. */
     public void open() {
         try {
+            writes.copies().open();
             folder.open();
         } catch (IOException | UncheckedIOException failed) {
             LOG.warn("group {}: old cold files cannot be deleted: {}", group, failed.toString());
@@ -174,36 +182,60 @@ public final class ReplicaColdValues implements ColdStorage {
 
     @Override
     public Optional<Bytes> fetchCopy(ValueVersion value, ColdRecord record) {
+        Predicate<Bytes> isIntact =
+                bytes -> bytes.length() == record.length() && ColdFile.checksumOf(bytes) == record.checksum();
+        Optional<Bytes> own = writes.findForReplay(value).filter(isIntact);
         Peers others = peers;
-        if (others == null) {
-            return Optional.empty();
+        if (own.isPresent() || others == null) {
+            return own;
         }
         Optional<Bytes> copy = others.nodes().stream()
                 .flatMap(peer -> others.fetch(peer, value).stream())
-                .filter(bytes -> bytes.length() == record.length() && ColdFile.checksumOf(bytes) == record.checksum())
+                .filter(isIntact)
                 .findFirst();
         copy.ifPresent(_ -> hasFetched.set(true));
         return copy;
     }
 
+    /**
+     * This replica's answer to a peer that asks for a value.
+     *
+     * @param isDamaged whether it has that version, and cannot read it either
+     * @param hasNoState whether it has received neither a snapshot nor an entry yet
+     */
+    public record Offer(Optional<Bytes> value, boolean isDamaged, boolean hasNoState) {}
+
     /** Answers a peer's {@link Peers#fetch}, on another thread. */
-    public CompletableFuture<Optional<Bytes>> serve(ValueVersion value) {
+    public CompletableFuture<Offer> serve(ValueVersion value) {
         return CompletableFuture.supplyAsync(
-                () -> state.read(held -> held.coldValues().encoded(value)), node.queryReaders);
+                () -> {
+                    try {
+                        boolean hasNoState = state.visibleIndex() == 0 && !state.isLoading() && newestSnapshot() == 0;
+                        return new Offer(state.read(held -> held.coldValues().encoded(value)), false, hasNoState);
+                    } catch (ColdValueException _) {
+                        return new Offer(Optional.empty(), writes.isDamaged(value), false);
+                    }
+                },
+                node.queryReaders);
+    }
+
+    public UnreadableWrites writes() {
+        return writes;
     }
 
     @Override
-    public boolean skipsUnreadable(ColdValueException failure) {
-        Peers others = peers;
-        boolean skips = node.skipsUnreadable && others != null && others.nodes().isEmpty();
-        if (skips) {
-            LOG.error(
-                    "group {}: a command of entry {} is skipped: {}",
-                    group,
-                    state.visibleIndex(),
-                    failure.getMessage());
-        }
-        return skips;
+    public void usedByEntry(ValueVersion version, Value value) {
+        onDeleted.accept(writes.keepForReplay(version, value));
+    }
+
+    @Override
+    public boolean recordUnreadable(int item, ValueVersion value) {
+        return writes.record(item, value);
+    }
+
+    /** 0 if there is none. */
+    private long newestSnapshot() {
+        return Objects.requireNonNullElse(ReplicaFolder.snapshotsIn(snapshots).floor(Long.MAX_VALUE), 0L);
     }
 
     boolean isStopped() {
@@ -223,8 +255,9 @@ public final class ReplicaColdValues implements ColdStorage {
         return state.memory();
     }
 
-    UnreadableValues unreadable() {
-        return unreadable;
+    /** The values that are damaged here, and those that the log has declared lost. */
+    Stream<UnreadableValues> unreadable() {
+        return Stream.of(unreadable, lost);
     }
 
     boolean spill(long bytes) throws IOException {
@@ -388,7 +421,7 @@ public final class ReplicaColdValues implements ColdStorage {
 
     /** Starts the background work if it is due. Call it on every tick. */
     public void tick() {
-        if (!folder.isEmpty()
+        if ((!folder.isEmpty() || !writes.copies().isEmpty() || lost.count() > 0 || memory().coldBytes() > 0)
                 && !isStopped()
                 && node.clock.nanos() - nextMaintenanceNanos >= 0
                 && isMaintaining.compareAndSet(false, true)) {
@@ -407,11 +440,12 @@ public final class ReplicaColdValues implements ColdStorage {
         try {
             deleteUnused();
             scrub();
-            long snapshotBytes = state.memoryBytes();
             UnreadableValues found = spiller.compact(
-                    node.disk.roomToCompact(snapshotBytes),
-                    node.disk.isLow(),
-                    () -> !isStopped() && node.disk.roomToCompact(snapshotBytes) > 0);
+                    new CompactionRoom(
+                            node.disk.roomToCompact(0),
+                            node.disk.roomToCompact(state.memoryBytes()),
+                            node.disk.isLow()),
+                    () -> !isStopped() && node.disk.roomToCompact(0) > 0);
             if (found.count() > unreadable.count()) {
                 LOG.error(
                         "group {}: {} cold values cannot be read, and no peer has supplied them yet: {}",
@@ -437,6 +471,10 @@ public final class ReplicaColdValues implements ColdStorage {
             if (unreadable.count() == 0) {
                 recoveryPauseNanos = RECOVERY_NANOS;
             }
+            writes.giveUpIfNeeded(found.first());
+            if (state.read(held -> held.coldValues().lostCount()) != lost.count()) {
+                lost = spiller.findLost(() -> !isStopped());
+            }
         } catch (IOException failed) {
             LOG.warn("group {}: its cold files cannot be compacted: {}", group, FileErrors.text(failed));
         }
@@ -445,7 +483,10 @@ public final class ReplicaColdValues implements ColdStorage {
     private void deleteUnused() throws IOException {
         if (loading.tryLock()) {
             try {
-                onDeleted.accept(isStopped() ? 0 : spiller.deleteUnused());
+                if (!isStopped()) {
+                    onDeleted.accept(spiller.deleteUnused());
+                    writes.releaseCopies(newestSnapshot());
+                }
             } finally {
                 loading.unlock();
             }

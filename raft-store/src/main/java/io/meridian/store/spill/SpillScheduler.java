@@ -3,6 +3,7 @@ package io.meridian.store.spill;
 
 import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.value.ValueTypes;
+import io.meridian.store.cold.UnreadableValues;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.DaemonThreads;
 import io.meridian.store.files.DiskSpace;
@@ -118,7 +119,7 @@ public final class SpillScheduler {
         isEnabled = databases;
     }
 
-    /** Sets whether a group's only replica fails the writes that need an unreadable value, instead of stopping. */
+    /** Sets whether a group's only replica skips replayed writes that need an unreadable value, instead of stopping. */
     public void skipUnreadable(boolean skips) {
         skipsUnreadable = skips;
     }
@@ -176,13 +177,15 @@ public final class SpillScheduler {
 
     /** How many values are known to be unreadable. */
     public long unreadableCount() {
-        return sum(replica -> replica.unreadable().count());
+        return sum(replica ->
+                replica.unreadable().mapToLong(UnreadableValues::count).sum());
     }
 
     /** Some of the values that {@link #unreadableCount} counts. */
     public List<ValueVersion> unreadable(int countMax) {
         return replicas.stream()
-                .flatMap(replica -> replica.unreadable().first().stream())
+                .flatMap(ReplicaColdValues::unreadable)
+                .flatMap(values -> values.first().stream())
                 .limit(countMax)
                 .toList();
     }

@@ -419,8 +419,8 @@ final class Settings {
             "raft.skip-unreadable-values",
             SettingType.BOOLEAN,
             "false",
-            "Whether a group's only replica fails a write that needs a damaged [cold value](../guides/cold-values.md#faults), instead of stopping."
-                    + " That includes acknowledged writes which a restart replays, with their effects on other keys, so set it only to rescue the remaining data, until the next snapshot.");
+            "Whether a group's only replica skips a write that a restart replays if its [cold value](../guides/cold-values.md#faults) is damaged and has no second copy, instead of stopping."
+                    + " That write may have been acknowledged, and have changed other keys, so set it only to rescue the remaining data, until the next snapshot.");
 
     static final Setting<Path> BACKUP_FOLDER = TABLE.optional(
             "backup.folder",

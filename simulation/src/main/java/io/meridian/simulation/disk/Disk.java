@@ -82,15 +82,40 @@ public final class Disk {
         return damage(paths, bytes -> Arrays.fill(bytes, (byte) 0));
     }
 
+    /** Like {@link #damage(Pattern)}, but keeps only this many eighths of each file. */
+    public List<Path> truncate(Pattern paths, int eighths) {
+        return change(paths, file -> {
+            byte[] bytes = Files.readAllBytes(file);
+            Files.write(file, Arrays.copyOf(bytes, bytes.length / 8 * eighths));
+        });
+    }
+
+    /** Like {@link #damage(Pattern)}, but deletes the files. */
+    public List<Path> delete(Pattern paths) {
+        return change(paths, Files::deleteIfExists);
+    }
+
     private List<Path> damage(Pattern paths, Consumer<byte[]> change) {
+        return change(paths, file -> {
+            byte[] bytes = Files.readAllBytes(file);
+            if (bytes.length > 0) {
+                change.accept(bytes);
+                Files.write(file, bytes);
+            }
+        });
+    }
+
+    private interface FileChange {
+        void of(Path file) throws IOException;
+    }
+
+    private List<Path> change(Pattern paths, FileChange change) {
         try (Stream<Path> all = Files.walk(folder)) {
             List<Path> matching = all.map(folder::relativize)
                     .filter(path -> paths.matcher(path.toString()).matches())
                     .toList();
             for (Path path : matching) {
-                byte[] bytes = Files.readAllBytes(folder.resolve(path));
-                change.accept(bytes);
-                Files.write(folder.resolve(path), bytes);
+                change.of(folder.resolve(path));
             }
             return matching;
         } catch (IOException failed) {

@@ -228,12 +228,36 @@ final class Faults {
         }
         hasLostCopy = true;
         armColdValues(node);
-        scheduler.sleep(600);
-        List<Path> damaged = node.isServing()
-                ? node.disk().overwrite(Pattern.compile("store/groups/[^/]+/cold/cold-.*"))
-                : List.of();
-        announce(attempt, "damaged " + damaged);
-        return damaged.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
+        // With luck, a snapshot links the files meanwhile.
+        scheduler.sleep(600 + attempt.step().millis());
+        if (!node.isServing()) {
+            return Effect.NONE;
+        }
+        ColdDamage kind = attempt.oneOf(List.of(ColdDamage.values()));
+        boolean isStopped = attempt.random().nextBoolean();
+        if (isStopped) {
+            node.hold();
+        }
+        Pattern files = Pattern.compile("store/groups/.+/cold-\\p{XDigit}+");
+        List<Path> damaged =
+                switch (kind) {
+                    case ZEROED -> node.disk().overwrite(files);
+                    case ONE_BIT -> node.disk().damage(Pattern.compile("store/groups/[^/]+/cold/cold-\\p{XDigit}+"));
+                    case MISSING -> node.disk().delete(files);
+                    case EMPTY -> node.disk().truncate(files, 0);
+                    case CUT_SHORT -> node.disk().truncate(files, 5);
+                };
+        announce(attempt, (isStopped ? node + " crashes; " : "") + kind + ": " + damaged, node.region());
+        Effect effect = lastUntil(attempt, isStopped ? node::release : () -> {});
+        return damaged.isEmpty() ? Effect.NONE : effect;
+    }
+
+    private enum ColdDamage {
+        ZEROED,
+        ONE_BIT,
+        MISSING,
+        EMPTY,
+        CUT_SHORT
     }
 
     private Runnable add(LinkFault fault) {

@@ -34,6 +34,8 @@ public final class EntryCursor {
     private final long epochMillis;
     private final long seed;
     private final List<Section> sections;
+    // The trailing sections that take effect at the start, so that the entry has the same steps as without them.
+    private final List<Section> amendments;
     private final ReplyBudget written = ReplyBudget.ofEntry();
     // The script budget of piggybacked reads. They run only on this replica, so they must not use the entry's budget.
     private final ScriptBudget piggybackedScripts = new ScriptBudget();
@@ -48,7 +50,13 @@ public final class EntryCursor {
         this.index = index;
         this.epochMillis = epochMillis;
         this.seed = entry.seed();
-        this.sections = entry.sections();
+        List<Section> all = entry.sections();
+        int end = all.size();
+        while (end > 1 && all.get(end - 1) instanceof Section.Unreadable) {
+            end--;
+        }
+        this.sections = end == all.size() ? all : all.subList(0, end);
+        this.amendments = end == all.size() ? List.of() : all.subList(end, all.size());
     }
 
     public long index() {
@@ -102,6 +110,10 @@ public final class EntryCursor {
         if (next == 0) {
             state.begin(epochMillis);
             LegacyWrites.beginEntry(state, section instanceof Section.Legacy);
+            for (Section amendment : amendments) {
+                Section.Unreadable unreadable = (Section.Unreadable) amendment;
+                state.coldValues().failFrom(unreadable.item(), unreadable.value());
+            }
         }
         Reply[] replies =
                 switch (section) {
@@ -177,6 +189,12 @@ public final class EntryCursor {
                         if (headroom < 0) {
                             state.keys().budget().exhaust(one.database());
                         }
+                        yield NONE;
+                    }
+                    case Section.Unreadable _ ->
+                        throw new CorruptEntryException("an amendment precedes other sections");
+                    case Section.LoseValues lost -> {
+                        lost.values().forEach(state.keys()::lose);
                         yield NONE;
                     }
                     case Section.DiskFull _ -> {

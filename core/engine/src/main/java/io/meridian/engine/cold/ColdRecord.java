@@ -7,4 +7,10 @@ package io.meridian.engine.cold;
  * @param file an id that no other file has, on any replica
  * @param checksum the CRC-32C of the bytes
  */
-public record ColdRecord(long file, int offset, int length, int checksum) {}
+public record ColdRecord(long file, int offset, int length, int checksum) {
+    /**
+     * Stands for a value that the log has declared lost. Unlike other records it is replicated state. Its length makes
+     * the live bytes of its file the number of such values.
+     */
+    public static final ColdRecord LOST = new ColdRecord(0, 0, 1, 0);
+}

@@ -56,8 +56,14 @@ public interface ColdStorage extends ColdSource {
         return true;
     }
 
-    /** Whether a write that needs an unreadable value gets an error. Otherwise its entry cannot be applied. */
-    default boolean skipsUnreadable(ColdValueException failure) {
+    /** Reports a cold value that the current entry has read, and is about to use. A replay will need it again. */
+    default void usedByEntry(ValueVersion version, Value value) {}
+
+    /**
+     * Tries to record in the log that the current entry fails to read a value from this item on. Otherwise the entry
+     * cannot be applied.
+     */
+    default boolean recordUnreadable(int item, ValueVersion value) {
         return false;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.cold;
 
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -10,6 +12,17 @@ import java.util.HexFormat;
 public record ValueVersion(int database, int number, Bytes key, long version) {
     private static final int SHOWN_KEY_BYTES = 200;
     private static final String UNREADABLE = "a cold value cannot be read from the node's disk";
+
+    public static ValueVersion readFrom(ByteReader in) {
+        return new ValueVersion((int) in.varint(), in.u8(), in.bytes().copy(), in.varint());
+    }
+
+    public void writeTo(ByteWriter out) {
+        out.varint(database);
+        out.u8(number);
+        out.bytes(key);
+        out.varint(version);
+    }
 
     /** Names the key for people, quoted as redis-cli accepts it. */
     public String describe(String databaseName) {

@@ -5,9 +5,11 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.NewerVersionException;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.keyspace.GroupKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A decoded log entry whose format, checksum and section framing have been verified.
@@ -109,6 +111,11 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
             case EntryWriter.OVERDRAFT_LIMIT -> new Section.OverdraftLimit(database(in), in.varint());
             case EntryWriter.MEMORY_CEILING -> new Section.MemoryCeiling(database(in), in.varint());
             case EntryWriter.ALL_MEMORY_CEILING -> new Section.MemoryCeiling(Section.Overdrawn.ALL, in.varint());
+            case EntryWriter.UNREADABLE -> new Section.Unreadable((int) in.varint(), ValueVersion.readFrom(in));
+            case EntryWriter.LOSE_VALUES ->
+                new Section.LoseValues(Stream.generate(() -> ValueVersion.readFrom(in))
+                        .limit(in.count())
+                        .toList());
             case EntryWriter.EVICT -> evict(in);
             default -> throw NewerVersionException.unknown("a section of kind " + kind);
         };

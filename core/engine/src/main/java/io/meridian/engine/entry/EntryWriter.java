@@ -36,7 +36,11 @@ import java.util.zip.CRC32C;
  *         | 22 database:varint bytes:varint                         the limit of a database's overdraft
  *         | 23 database:varint bytes:varint                         the size above which a database is overdrawn
  *         | 24 bytes:varint                                         the same for all databases together
+ *         | 25 database:varint bytes:varint                         the limit of the values that an item uses
+ *         | 40 item:varint value                                    a value is unreadable in this entry
+ *         | 41 count:varint value*                                  values are lost
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
+ * value   = database:varint number:u8 key:bytes version:varint
  * </pre>
  */
 public final class EntryWriter {
@@ -66,6 +70,8 @@ public final class EntryWriter {
     static final int MEMORY_CEILING = 23;
     static final int ALL_MEMORY_CEILING = 24;
     static final int LOAD_LIMIT = 25;
+    static final int UNREADABLE = 40;
+    static final int LOSE_VALUES = 41;
 
     /** The offset of the checksum, which covers the format byte and everything from BODY_AT on. */
     static final int CRC_AT = 1;
@@ -198,6 +204,16 @@ public final class EntryWriter {
                 out.varint(one.database());
                 out.varint(one.bytes());
             }
+            case Section.Unreadable unreadable -> {
+                out.u8(UNREADABLE);
+                out.varint(unreadable.item());
+                unreadable.value().writeTo(out);
+            }
+            case Section.LoseValues lost -> {
+                out.u8(LOSE_VALUES);
+                out.varint(lost.values().size());
+                lost.values().forEach(value -> value.writeTo(out));
+            }
             case Section.Evicting evicting -> {
                 out.u8(EVICTING);
                 out.varint(evicting.database());
@@ -225,6 +241,14 @@ public final class EntryWriter {
                 out.bytes(Bytes.of(level.introducedIn()));
             }
         }
+    }
+
+    /** Returns a finished entry with one more section. */
+    public static Bytes amended(Bytes entry, Section section) {
+        EntryWriter writer = new EntryWriter();
+        writer.out.raw(entry.array(), entry.offset(), entry.length());
+        writer.add(section);
+        return writer.finish();
     }
 
     /** Returns the entry in its own array; throws IllegalStateException if it has no sections. */

@@ -2,6 +2,7 @@
 package io.meridian.engine.entry;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.cold.ValueVersion;
 import java.util.List;
 
 /** A part of a log entry that is applied as one step. */
@@ -69,6 +70,25 @@ public sealed interface Section {
      * are suspended. It precedes the entry's other sections. Needs feature level 3.
      */
     record DiskFull() implements Section {}
+
+    /**
+     * Fails the entry's commands that need this value, from one of its items on. A group's only replica appends it to an
+     * entry that it could not apply otherwise, before anyone has seen the entry. It follows all other sections.
+     * Needs feature level 5.
+     *
+     * @param item counts the entry's commands and transactions from 1
+     */
+    record Unreadable(int item, ValueVersion value) implements Section {}
+
+    /**
+     * Gives up values that no replica can read. Their keys stay, and fail each command that needs the value. Keys that
+     * have changed since are ignored. Needs feature level 5.
+     */
+    record LoseValues(List<ValueVersion> values) implements Section {
+        public LoseValues {
+            values = List.copyOf(values);
+        }
+    }
 
     /** Marks a database as having evictable keys, so a script's overdraft can be recovered. Needs feature level 2. */
     record Evicting(int database) implements Section {}

@@ -4,8 +4,8 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.Errors;
 import io.meridian.engine.cold.ColdAccount;
+import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdStub;
 import io.meridian.engine.cold.ColdValueException;
@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +33,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of a group's values are on this replica's disk (ADR 0100). None of it is replicated.
+ * Which of a group's values are on this replica's disk (ADR 0100). That is not replicated, but which
+ * values an entry fails to read is: see {@link #failFrom}.
  *
  * <p>Entries warm the values that they use. Queries change nothing, and share values through the storage's cache.
  * Methods need the group's shared lock unless they say otherwise.
@@ -42,6 +45,12 @@ public final class ColdValues {
     private final ColdAccount account;
     private final LoadBudget budget = new LoadBudget();
 
+    // The values that the current entry fails to read, each with the first item that does.
+    private final Map<ValueVersion, Integer> failing = new LinkedHashMap<>();
+    // The cold values that the current item has read. It is too late to record a failure for them.
+    private final Set<ValueVersion> readByItem = new LinkedHashSet<>();
+
+    private int item;
     private long warmedBytes;
     private @Nullable ColdValueException failure;
 
@@ -65,6 +74,34 @@ public final class ColdValues {
 
     public LoadBudget budget() {
         return budget;
+    }
+
+    void beginEntry() {
+        budget.beginEntry();
+        item = 0;
+        failing.clear();
+        readByItem.clear();
+    }
+
+    void beginItem(int database) {
+        budget.beginItem(database);
+        item++;
+        readByItem.clear();
+    }
+
+    /** Makes the current entry fail to read a value, cold or not, from an item on. Needs the exclusive lock. */
+    public void failFrom(int firstItem, ValueVersion value) {
+        failing.put(value, firstItem);
+    }
+
+    /** Throws the error of a command that may not use a slot's value in the current entry. */
+    void requireReadable(int database, int number, Object slot) {
+        if (!failing.isEmpty()) {
+            ValueVersion value = Slot.valueVersion(database, number, slot);
+            if (failing.getOrDefault(value, Integer.MAX_VALUE) <= item) {
+                throw new CommandException(value.unreadable());
+            }
+        }
     }
 
     /** Whether a database's setting and the group's feature level let its values go cold. */
@@ -133,7 +170,22 @@ public final class ColdValues {
         tables(_ -> true)
                 .forEach(table ->
                         table.keys.cold.liveBytes().forEach((file, bytes) -> all.merge(file, bytes, Long::sum)));
+        all.remove(ColdRecord.LOST.file());
         return all;
+    }
+
+    /** How many values the log has declared lost. It visits every resident database. */
+    public long lostCount() {
+        return tables(_ -> true).stream()
+                .mapToLong(table -> table.keys.cold.liveBytes().getOrDefault(ColdRecord.LOST.file(), 0L))
+                .sum();
+    }
+
+    /** The record of one version of a value; empty unless that version is cold. */
+    public Optional<ColdRecord> recordOf(ValueVersion value) {
+        return Optional.ofNullable(slotOf(value.database(), value.number(), value.key()))
+                .filter(slot -> Slot.isCold(slot) && Slot.version(slot) == value.version())
+                .map(slot -> Slot.stub(slot).record());
     }
 
     /** Whether a move may still read records that the state no longer refers to. */
@@ -163,19 +215,15 @@ public final class ColdValues {
                 && !databases.residency.isInUseByEntry(table.owner);
     }
 
-    /** A key's stub; null unless its value is cold. It wakes no database. */
+    /** A key's stub; null unless its value is in a file. It wakes no database. */
     public @Nullable ColdStub stubOf(int database, int number, Bytes key) {
         Object slot = slotOf(database, number, key);
-        return slot != null && Slot.isCold(slot) ? Slot.stub(slot) : null;
+        return slot != null && Slot.isCold(slot) && !Slot.isLost(slot) ? Slot.stub(slot) : null;
     }
 
     /** The current version of an existing key's value. */
     public ValueVersion currentVersion(int database, int number, Bytes key) {
-        return versionOf(database, number, Objects.requireNonNull(slotOf(database, number, key)));
-    }
-
-    static ValueVersion versionOf(int database, int number, Object slot) {
-        return new ValueVersion(database, number, Slot.key(slot), Slot.version(slot));
+        return Slot.valueVersion(database, number, Objects.requireNonNull(slotOf(database, number, key)));
     }
 
     private @Nullable Object slotOf(int database, int number, Bytes key) {
@@ -190,22 +238,43 @@ public final class ColdValues {
      */
     public Optional<Bytes> encoded(ValueVersion wanted) {
         return Optional.ofNullable(slotOf(wanted.database(), wanted.number(), wanted.key()))
-                .filter(slot -> Slot.version(slot) == wanted.version())
+                .filter(slot -> Slot.version(slot) == wanted.version() && !Slot.isLost(slot))
                 .map(slot -> Slot.isCold(slot) ? storage().read(Slot.stub(slot).record()) : Slot.encoded(slot));
     }
 
-    /** Brings a cold value back into its table, and returns the new slot. Needs the exclusive lock. */
+    /** Warms a value for a step that cannot be refused, such as a move's batch. A failed read fails the entry. */
     Object warm(NumberedKeys keys, Object slot, ValueVersion version) {
+        return warm(keys, slot, version, false);
+    }
+
+    /** Warms a value for a command, after {@link #requireReadable}. */
+    Object warmForCommand(NumberedKeys keys, Object slot, ValueVersion version) {
+        return warm(keys, slot, version, true);
+    }
+
+    /** Brings a cold value back into its table, and returns the new slot. Needs the exclusive lock. */
+    private Object warm(NumberedKeys keys, Object slot, ValueVersion version, boolean mayRefuse) {
         ColdStub stub = Slot.stub(slot);
-        Object warmed =
-                Slot.warmed(slot, readForEntry(version, stub, () -> storage().take(stub.record())));
+        Object warmed = Slot.warmed(
+                slot, readForEntry(version, stub, mayRefuse, () -> storage().take(stub.record())));
         keys.swap(slot, warmed);
         warmedBytes += stub.valueBytes();
         return warmed;
     }
 
     /** Runs a read on which an entry's result depends, and remembers a failure for {@link #requireNoFailure}. */
-    Value readForEntry(ValueVersion version, ColdStub stub, Supplier<Value> read) {
+    Value readForEntry(ValueVersion version, ColdStub stub, boolean mayRefuse, Supplier<Value> read) {
+        if (stub.record().equals(ColdRecord.LOST)) {
+            throw new CommandException(version.unreadable());
+        }
+        Value value = readOrFetch(version, stub, mayRefuse, read);
+        if (readByItem.add(version)) {
+            storage().usedByEntry(version, value);
+        }
+        return value;
+    }
+
+    private Value readOrFetch(ValueVersion version, ColdStub stub, boolean mayRefuse, Supplier<Value> read) {
         try {
             return read.get();
         } catch (ColdValueException failed) {
@@ -213,12 +282,12 @@ public final class ColdValues {
             if (copy.isPresent()) {
                 return storage().types().read(new ByteReader(copy.get()));
             }
-            ColdValueException named = failed.of(version);
-            if (storage().skipsUnreadable(named)) {
-                throw new CommandException(Errors.VALUE_UNREADABLE);
+            if (mayRefuse && !readByItem.contains(version) && storage().recordUnreadable(item, version)) {
+                failFrom(item, version);
+                throw new CommandException(version.unreadable());
             }
-            failure = named;
-            throw named;
+            failure = failed.of(version);
+            throw failure;
         }
     }
 

@@ -9,6 +9,8 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.cold.ColdRecord;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.database.RemovalHistory;
 import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.EvictionPolicy;
@@ -263,7 +265,7 @@ public final class GroupKeys {
     /** Resets the per-entry budgets and state. */
     public void beginEntry() {
         budget.beginEntry();
-        coldValues().budget().beginEntry();
+        coldValues().beginEntry();
         scriptWork.begin();
         effects.beginEntry();
         inPlace.beginMutation();
@@ -293,7 +295,7 @@ public final class GroupKeys {
     /** Starts the entry's next command or transaction. */
     public void beginItem(int database) {
         budget.beginItem(database);
-        coldValues().budget().beginItem(database);
+        coldValues().beginItem(database);
         core.storage().touch(database);
         if (featureLevel >= ScriptBudget.SEPARATE_LEVEL) {
             scriptWork.beginItem(database);
@@ -420,6 +422,18 @@ public final class GroupKeys {
         residency().leave();
         removalCounts = removalCounts.withEvicted(removed);
         return removed;
+    }
+
+    /** Replaces a value, cold or not, with the stub of a lost one, unless its key has changed. */
+    public void lose(ValueVersion value) {
+        residency().enter(value.database(), true);
+        NumberedKeys table = at(value.database(), checked(value.number()));
+        Object slot = table.find(value.key());
+        if (slot != null && Slot.version(slot) == value.version()) {
+            inPlace.beginMutation();
+            var _ = table.put(value.key(), Slot.cooled(slot, ColdRecord.LOST));
+        }
+        residency().leave();
     }
 
     /**

@@ -15,6 +15,7 @@ import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.packed.PackedString;
 import io.meridian.engine.packed.Slabs;
+import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -85,7 +86,9 @@ public final class KeysLoader {
         public void visit(long nowMillis, KeysSnapshot.Visitor visitor) {
             for (Object slot : slots) {
                 if (Slot.effectiveExpiry(slot) > nowMillis) {
-                    visitor.visit(number, Slot.key(slot), Slot.value(slot), Slot.expiry(slot));
+                    // The only stubs in a sleeping database's file are those of lost values, for which this throws.
+                    Value value = Slot.value(Slot.loaded(database, number, slot, ColdStorage.NONE));
+                    visitor.visit(number, Slot.key(slot), value, Slot.expiry(slot));
                 }
             }
         }

@@ -134,11 +134,11 @@ public final class KeysSnapshot {
      * keys = database:varint number:u8 all:varint count:varint key*   all = keys of the numbered database
      * key  = 0 packed:bytes                                        see PackedString
      *      | 1 key:bytes expiry:i64 version:varint value           see ValueTypes
-     *      | 2 packed:bytes                                        see ColdStub; only linked, and before all others
+     *      | 2 packed:bytes                                        see ColdStub; only linked or lost, and before all others
      * </pre>
      */
     public void writeTaken(ByteWriter out) {
-        writeTaken(out, stub -> write(out, loaded(stub)));
+        writeTaken(out, stub -> write(out, Slot.isLost(stub) ? stub : loaded(stub)));
     }
 
     private Object loaded(Object slot) {
@@ -148,7 +148,9 @@ public final class KeysSnapshot {
     /** Like {@link #writeTaken(ByteWriter)}, but writes the stubs of cold values, and collects their files. */
     public void writeLinked(ByteWriter out, Set<Long> files) {
         writeTaken(out, stub -> {
-            files.add(Slot.stub(stub).record().file());
+            if (!Slot.isLost(stub)) {
+                files.add(Slot.stub(stub).record().file());
+            }
             write(out, stub);
         });
     }
@@ -200,7 +202,8 @@ public final class KeysSnapshot {
                 out.u8(kind);
                 return;
             }
-            write(out, Slot.loaded(database, number, in.bytes().toArray(), disk));
+            byte[] stub = in.bytes().toArray();
+            write(out, Slot.isLost(stub) ? stub : Slot.loaded(database, number, stub, disk));
         }
     }
 
@@ -214,7 +217,9 @@ public final class KeysSnapshot {
             part.bytes(Slot.key(slot));
             part.i64(Slot.expiry(slot));
             part.varint(Slot.version(slot));
-            ValueTypes.write(part, Slot.value(loaded(slot)));
+            if (!Slot.isLost(slot)) {
+                ValueTypes.write(part, Slot.value(loaded(slot)));
+            }
             sum.add();
         }
     }

@@ -86,7 +86,7 @@ final class MovedBatch {
         NumberedKeys table = keys.at(database, number);
         Object slot = table.find(key);
         if (slot != null && Slot.isCold(slot)) {
-            slot = keys.coldValues().warm(table, slot, ColdValues.versionOf(database, number, slot));
+            slot = keys.coldValues().warm(table, slot, Slot.valueVersion(database, number, slot));
         }
         // The key is missing only if this group has evicted it.
         if (slot instanceof KeyEntry entry && entry.value instanceof Patchable value) {

@@ -7,6 +7,7 @@ import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdStub;
 import io.meridian.engine.cold.ColdValueException;
@@ -478,7 +479,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public Optional<Value> peek(Bytes key) {
         // No caller keeps several peeked values, and change feeds peek at any number.
         coldReads = null;
-        return Optional.ofNullable(valueOf(counted(key, slotOf(key))));
+        Object slot = counted(key, slotOf(key));
+        if (slot != null && isReplicated()) {
+            keys.coldValues().requireReadable(database, number, slot);
+        }
+        return Optional.ofNullable(valueOf(slot));
     }
 
     @Override
@@ -499,6 +504,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private @Nullable Value coldValueOf(Object slot) {
         ColdStub stub = Slot.stub(slot);
         ColdStorage storage = keys.coldValues().storage();
+        if (stub.record().equals(ColdRecord.LOST)) {
+            throw new CommandException(Slot.valueVersion(database, number, slot).unreadable());
+        }
         if (root.mustBeShort) {
             Value cached = storage.cached(stub.record());
             if (cached == null) {
@@ -514,12 +522,15 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         if (isReplicated()) {
             return keys.coldValues()
                     .readForEntry(
-                            ColdValues.versionOf(database, number, slot), stub, () -> reads.read(stub, Long.MAX_VALUE));
+                            Slot.valueVersion(database, number, slot),
+                            stub,
+                            true,
+                            () -> reads.read(stub, Long.MAX_VALUE));
         }
         try {
             return reads.read(stub, LoadBudget.BYTES_MAX);
         } catch (ColdValueException _) {
-            throw new CommandException(Errors.VALUE_UNREADABLE);
+            throw new CommandException(Slot.valueVersion(database, number, slot).unreadable());
         }
     }
 
@@ -739,8 +750,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         if (cold.budget().isLimited() && !(this instanceof Keyspace && Slot.version(slot) == keys.version())) {
             cold.budget().count(number, key, Slot.eligibleBytes(slot));
         }
+        cold.requireReadable(database, number, slot);
         return Slot.isCold(slot) && !keys.isAmongReaders()
-                ? cold.warm(held, slot, ColdValues.versionOf(database, number, slot))
+                ? cold.warmForCommand(held, slot, Slot.valueVersion(database, number, slot))
                 : slot;
     }
 

@@ -9,6 +9,7 @@ import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.cold.ColdStub;
 import io.meridian.engine.cold.ColdUsage;
 import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.packed.PackedString;
@@ -49,9 +50,18 @@ final class Slot {
         return slot instanceof byte[] packed && PackedString.isCold(packed);
     }
 
+    /** Whether the log has declared the slot's value lost. */
+    static boolean isLost(Object slot) {
+        return isCold(slot) && stub(slot).record().equals(ColdRecord.LOST);
+    }
+
     /** The stub in a slot that {@link #isCold}. */
     static ColdStub stub(Object slot) {
         return ColdStub.in((byte[]) slot);
+    }
+
+    static ValueVersion valueVersion(int database, int number, Object slot) {
+        return new ValueVersion(database, number, key(slot), version(slot));
     }
 
     /** The record of a value that is in memory. */
@@ -79,10 +89,13 @@ final class Slot {
 
     /** The slot with its value, which is read from the disk if it is cold. */
     static Object loaded(int database, int number, Object slot, ColdSource disk) {
+        if (isLost(slot)) {
+            throw new ColdValueException(Slot.valueVersion(database, number, slot), "its value is lost", null);
+        }
         try {
             return isCold(slot) ? warmed(slot, disk.decode(stub(slot).record())) : slot;
         } catch (ColdValueException failed) {
-            throw failed.of(ColdValues.versionOf(database, number, slot));
+            throw failed.of(Slot.valueVersion(database, number, slot));
         }
     }
 

@@ -103,6 +103,9 @@ public final class Spill {
     }
 
     private Optional<Bytes> read(Object slot) {
+        if (Slot.isLost(slot)) {
+            return Optional.empty();
+        }
         ColdRecord record = Slot.stub(slot).record();
         try {
             return Optional.of(cold.storage().read(record));
@@ -112,7 +115,7 @@ public final class Spill {
     }
 
     private ValueVersion versionOf(Object slot) {
-        return ColdValues.versionOf(table.owner().idOrStagingId(), table.number(), slot);
+        return Slot.valueVersion(table.owner().idOrStagingId(), table.number(), slot);
     }
 
     /** Whether {@link #finish} has nothing to do. */

@@ -64,6 +64,10 @@ class ColdValuesTest {
     }
 
     private void spillAll() {
+        spillAll(cold);
+    }
+
+    private static void spillAll(ColdValues cold) {
         while (cold.spillableBytes() > 0) {
             HeapStorage.complete(cold.beginSpill(Spill.BYTES_MAX).orElseThrow());
         }
@@ -175,7 +179,7 @@ class ColdValuesTest {
         spillAll();
         redis.storage.records.clear();
 
-        assertThat(((Reply.Failure) run("GET k0")).line()).startsWith("MISCONF");
+        assertThat(((Reply.Failure) run("GET k0")).line()).startsWith("MISCONF").contains("key \"k0\" of database 0");
         assertThatThrownBy(() -> run(write))
                 .isInstanceOf(ColdValueException.class)
                 .hasMessageContaining("key \"k0\" of database 0");
@@ -218,13 +222,15 @@ class ColdValuesTest {
 
     @Test
     void aStoredSnapshotOfFormat7Loads() throws IOException {
-        run("SET string " + VALUE + " EX 100");
-        run("HSET hash f " + VALUE);
-        spillAll();
-        run("SET resident v");
+        RedisCli old = RedisCli.atLevel(4);
+        var _ = old.run("SET string " + VALUE + " EX 100");
+        var _ = old.run("HSET hash f " + VALUE);
+        spillAll(old.state().coldValues());
+        var _ = old.run("SET resident v");
 
-        Golden.assertSame("snapshot-linked", Bytes.of(saveLinked(state)));
-        assertThat(load(Golden.read("snapshot-linked"), redis.storage).digest()).isEqualTo(state.digest());
+        Golden.assertSame("snapshot-linked", Bytes.of(saveLinked(old.state())));
+        assertThat(load(Golden.read("snapshot-linked"), old.storage).digest())
+                .isEqualTo(old.state().digest());
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.cold.ValueVersion;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.ColdValues;
 import io.meridian.engine.keyspace.Spill;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Keeps cold values in a map, because the engine's tests have no disk. Each append is a file. */
 public final class HeapStorage implements ColdStorage {
     public final Map<ColdRecord, Bytes> records = new HashMap<>();
+    /** Receives the failed reads of entries; null if those cannot be applied. */
+    public @Nullable List<Section> amendments;
+
     public int reads;
     public long limitBytes = Long.MAX_VALUE;
 
@@ -77,6 +81,11 @@ public final class HeapStorage implements ColdStorage {
             records.put(added.getLast(), value.copy());
         }
         return added;
+    }
+
+    @Override
+    public boolean recordUnreadable(int item, ValueVersion value) {
+        return amendments != null && amendments.add(new Section.Unreadable(item, value));
     }
 
     @Override

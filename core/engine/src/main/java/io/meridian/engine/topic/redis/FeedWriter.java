@@ -2,6 +2,8 @@
 package io.meridian.engine.topic.redis;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
@@ -19,6 +21,7 @@ import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.value.AppendLog;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
+import io.meridian.engine.value.ValueType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the captured changes of a log entry into records. Every replica does so on its own, so the records take no
@@ -146,30 +150,44 @@ public final class FeedWriter {
     }
 
     private void addKey(Keyspace keys, Bytes key, Set<KeyEvent> events, FeedBatches batches) {
-        Value value = keys.peek(key).orElse(null);
+        Value value = readableValue(keys, key);
         if (value instanceof AppendLog && events.isEmpty()) {
             // Each XREADGROUP and XACK counts as a change of its stream, but the entries are the same.
             return;
         }
         charge(keys, (long) FeedBatches.RECORD_BYTES + key.length());
         String names = events.stream().map(KeyEvent::toString).collect(Collectors.joining(","));
-        if (value == null) {
+        ValueType type = value == null ? keys.typeOf(key).orElse(null) : value.type();
+        if (type == null) {
             batches.add(key, null, names, List.of());
             return;
         }
         List<BatchBuilder.Header> headers = new ArrayList<>();
-        headers.add(header("type", value.type().name()));
+        headers.add(header("type", type.name()));
         long expiry = keys.expiryOf(key).orElseThrow();
         if (expiry != KeyspaceView.NEVER) {
             headers.add(header("expires", Long.toString(expiry - keys.aheadMillis())));
         }
         Bytes content = Bytes.EMPTY;
         if (batches.feed().hasValues()) {
-            Optional<FeedValues.Encoded> encoded = encode(keys, key, value, batches.topic());
+            Optional<FeedValues.Encoded> encoded =
+                    value == null ? Optional.empty() : encode(keys, key, value, batches.topic());
             headers.add(header("format", encoded.map(FeedValues.Encoded::format).orElse("omitted")));
             content = encoded.map(FeedValues.Encoded::bytes).orElse(Bytes.EMPTY);
         }
         batches.add(key, content, names, headers);
+    }
+
+    /** Null if the key is missing, or if its value is unreadable and so is omitted from the record. */
+    private static @Nullable Value readableValue(Keyspace keys, Bytes key) {
+        try {
+            return keys.peek(key).orElse(null);
+        } catch (CommandException refused) {
+            if (ValueVersion.isUnreadable(refused.reply())) {
+                return null;
+            }
+            throw refused;
+        }
     }
 
     /** Empty if the value is too large, or if the entry has had too many. */
