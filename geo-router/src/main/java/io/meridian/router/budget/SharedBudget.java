@@ -34,14 +34,9 @@ public final class SharedBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** See {@link #standalone}. */
-    public SharedBudget(long bytesMax) {
-        this(new NodeBudget(AMPLE_BYTES, 0, 1), Use.REQUESTS, bytesMax);
-    }
-
     /** A budget for memory that is not on a node's heap, such as direct buffers or that of an edge. */
     public static SharedBudget standalone(long bytesMax) {
-        return new SharedBudget(bytesMax);
+        return new SharedBudget(new NodeBudget(AMPLE_BYTES, 0, 1), Use.REQUESTS, bytesMax);
     }
 
     public long bytesMax() {

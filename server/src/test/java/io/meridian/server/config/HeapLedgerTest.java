@@ -24,7 +24,7 @@ final class HeapLedgerTest {
     private static final long IDLE_NODE_BYTES = 64 * MIB;
 
     /** Each limit that is not in the sum is a way to exhaust the heap. This number may only fall. */
-    private static final int UNSUMMED_MAX = 78;
+    private static final int UNSUMMED_MAX = 75;
 
     private static final List<Path> SOURCES = Sources.ofProduct();
     private static final List<DeclaredLimit> DECLARED =

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
+import io.meridian.engine.budget.Use;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Backlog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -23,15 +26,17 @@ final class Capacity {
     private static final int BYTE_SHARES = 4;
 
     private final int requestsMax;
-    private final long bytesMax;
+    private final long limitBytes;
+    private final Backlog backlog;
     private int requestsUsed;
     private long bytesUsed;
     /** The databases that hold no bytes and wait for some, oldest first, with how many each needs. */
     private final SequencedMap<Share, Long> waiting = new LinkedHashMap<>();
 
-    Capacity(int requestsMax, long bytesMax) {
+    Capacity(int requestsMax, long limitBytes, NodeBudget budget) {
         this.requestsMax = requestsMax;
-        this.bytesMax = bytesMax;
+        this.limitBytes = limitBytes;
+        this.backlog = new Backlog(budget, Use.DELIVERIES);
     }
 
     /** What one database holds. */
@@ -54,6 +59,8 @@ final class Capacity {
          * @param neededBytes the size of its next message, which may exceed its share if it holds no other
          */
         long freeBytes(long neededBytes) {
+            // Without room in the node's budget, one message is sent at a time.
+            long bytesMax = backlog.hasRoom() ? limitBytes : 0;
             Map.Entry<Share, Long> first = waiting.firstEntry();
             long taken = bytesUsed + (first == null || first.getKey().equals(this) ? 0 : first.getValue());
             long shared = Math.max(0, Math.min(bytesMax / BYTE_SHARES - bytes, bytesMax / 2 - taken));
@@ -88,6 +95,7 @@ final class Capacity {
             bytes += moreBytes;
             requestsUsed += moreRequests;
             bytesUsed += moreBytes;
+            backlog.resize(bytesUsed);
         }
 
         void release(int fewerRequests, long fewerBytes) {

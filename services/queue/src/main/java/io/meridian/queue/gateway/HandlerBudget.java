@@ -24,8 +24,8 @@ final class HandlerBudget {
     private final SharedBudget results;
     private final PerDatabaseLimit handlers = new PerDatabaseLimit(DATABASE_HANDLERS_MAX, NODE_HANDLERS_MAX);
 
-    HandlerBudget(long resultBytesMax) {
-        this.results = new SharedBudget(resultBytesMax);
+    HandlerBudget(SharedBudget results) {
+        this.results = results;
     }
 
     /** Admits a handler, or throws status 429. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.gateway;
 
+import io.meridian.router.budget.SharedBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.CommandException;
 import io.meridian.http.ErrorFormat;
 import io.meridian.http.HttpException;
@@ -80,7 +82,7 @@ public final class QueueGateway {
                 .toArray(Route[]::new));
         this.rights = new QueueRights(backend.router().commands());
         this.webhooks = new Webhooks(backend.userIds(), backend.router().credentials(), clock);
-        this.budget = new HandlerBudget(backend.resultBytesMax());
+        this.budget = new HandlerBudget(new SharedBudget(backend.router().budget(), Use.REPLIES, backend.resultBytesMax()));
         this.audit = new QueueAudit(backend.router().counters().audit());
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.send;
 
+import io.meridian.engine.budget.Use;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Backlog;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,6 +27,9 @@ final class ResponseBudget {
 
     private final long limitBytes;
     private final long shareBytes;
+    private final Backlog backlog;
+    // Unlike the node's usage, it includes what exceeds the shares.
+    private long allBytes;
     private final Usage node = new Usage();
     private final Map<String, Usage> databases = new HashMap<>();
 
@@ -35,7 +41,8 @@ final class ResponseBudget {
         long bytes;
     }
 
-    ResponseBudget(long limitBytes) {
+    ResponseBudget(long limitBytes, NodeBudget budget) {
+        this.backlog = new Backlog(budget, Use.DELIVERIES);
         this.limitBytes = limitBytes;
         this.shareBytes = limitBytes / DATABASE_SHARE;
     }
@@ -116,13 +123,15 @@ final class ResponseBudget {
             node.bytes -= Math.min(usage.bytes, shareBytes);
             usage.bytes += newBytes - bytes;
             node.bytes += Math.min(usage.bytes, shareBytes);
+            allBytes += newBytes - bytes;
+            backlog.resize(allBytes);
             bytes = newBytes;
         }
 
         /** Returns whether the response may read. */
         private boolean pauseOrResume() {
             boolean isWithinShare = isWithin(usage, shareBytes);
-            isPaused = !isWithinShare || !isWithin(node, limitBytes);
+            isPaused = !isWithinShare || !isWithin(node, backlog.hasRoom() ? limitBytes : 0);
             if (isPaused && isWithinShare) {
                 waitingForNode.add(this);
             } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.send;
 
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.SigningKeys;
@@ -27,14 +28,14 @@ public final class Sender implements AutoCloseable {
     // Guarded by the monitor.
     private boolean isClosed;
 
-    public Sender(ClusterPorts cluster, LongSupplier wallMillis, SenderSettings settings, NodeClock clock) {
+    public Sender(ClusterPorts cluster, LongSupplier wallMillis, SenderSettings settings, NodeBudget budget, NodeClock clock) {
         this.shared = new SendLoop.Shared(
                 settings,
                 cluster,
                 wallMillis,
                 new Lookups(settings.resolver(), settings.connectMillis()),
                 new TlsClient(settings.authorities()),
-                new ResponseBudget(settings.responseBytes()),
+                new ResponseBudget(settings.responseBytes(), budget),
                 clock);
     }
 

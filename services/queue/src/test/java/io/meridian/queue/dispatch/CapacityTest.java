@@ -3,6 +3,7 @@ package io.meridian.queue.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.budget.NodeBudget;
 import org.junit.jupiter.api.Test;
 
 class CapacityTest {
@@ -10,7 +11,7 @@ class CapacityTest {
     private static final long BYTES = 64 << 20;
     private static final int PARALLELISM = 200;
 
-    private final Capacity capacity = new Capacity(REQUESTS, BYTES);
+    private final Capacity capacity = new Capacity(REQUESTS, BYTES, NodeBudget.ofHeap(1L << 34));
 
     /** Adds a database that takes all that it may, and keeps it. */
     private int addHanging() {

@@ -4,6 +4,7 @@ package io.meridian.queue.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.queue.gateway.HandlerBudget.Permit;
 import java.util.List;
@@ -15,7 +16,7 @@ final class HandlerBudgetTest {
     private static final int SHOP = DatabaseIds.CONFIGURED_MAX + 1;
     private static final int BLOG = SHOP + 1;
 
-    private final HandlerBudget budget = new HandlerBudget(8 * MIB);
+    private final HandlerBudget budget = new HandlerBudget(SharedBudget.standalone(8 * MIB));
 
     private List<Permit> fill(int database) {
         return IntStream.range(0, HandlerBudget.DATABASE_HANDLERS_MAX)

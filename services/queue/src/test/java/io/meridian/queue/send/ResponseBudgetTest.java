@@ -3,14 +3,32 @@ package io.meridian.queue.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.budget.Use;
+import io.meridian.engine.budget.NodeBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ResponseBudgetTest {
-    private final ResponseBudget budget = new ResponseBudget(400);
+    private final ResponseBudget budget = new ResponseBudget(400, NodeBudget.ofHeap(1L << 34));
     private final List<String> resumed = new ArrayList<>();
     private final List<String> cut = new ArrayList<>();
+
+    @Test
+    void withoutRoomOnTheNodeOnlyTheOldestResponseIsRead() {
+        NodeBudget node = NodeBudget.ofHeap(NodeBudget.HEAP_BYTES_MIN);
+        node.acquire(Use.QUERIES, 1, node.bytesMax());
+        ResponseBudget tight = new ResponseBudget(16 << 20, node);
+        ResponseBudget.Reservation oldest = tight.open("a", () -> {}, () -> {});
+        ResponseBudget.Reservation next = tight.open("b", () -> {}, () -> {});
+
+        assertThat(oldest.resize(1 << 20)).isTrue();
+        assertThat(next.resize(1 << 20)).isFalse();
+        assertThat(node.used(Use.DELIVERIES)).isEqualTo(2 << 20);
+
+        oldest.release();
+        assertThat(next.isPaused()).isFalse();
+    }
 
     @Test
     void aDatabaseBeyondItsSharePausesOnlyItsOwnYoungerResponses() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.send;
 
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
@@ -92,7 +93,7 @@ final class SenderFixture implements AfterEachCallback {
                             stallMillis,
                             drainMillis,
                             idleMillis,
-                            responseBytes),
+                            responseBytes), NodeBudget.ofHeap(1L << 34),
                     NodeClock.ofSystem());
         }
         return sender;
