@@ -15,13 +15,13 @@ import java.util.function.LongSupplier;
 public final class WalkBudget {
     /**
      * Limit (storage): Old values of keys changed during snapshots, digests and exports, per node | {KEPT_PERCENT} % of
-     * the heap, or what the keys leave of {HELD_PERCENT_MAX} %, whichever is more | Writes wait for the snapshot or
-     * digest to advance. An export is cancelled, and so is a snapshot or digest that made no progress for
+     * the heap, or what keys and requests leave of {HELD_PERCENT_MAX} %, whichever is more | Writes wait for the
+     * snapshot or digest to advance. An export is cancelled, and so is a snapshot or digest that made no progress for
      * {STALLED_NANOS}
      */
     private static final int KEPT_PERCENT = 5;
 
-    /** They may use more while they and the node's keys together stay within this share. */
+    /** They may use more while they, the node's keys and its requests together stay within this share. */
     private static final int HELD_PERCENT_MAX = MemoryPauses.HEAP_PERCENT;
 
     /** Writes do not wait for a walk that has made no progress for this long, as on a hung disk. */
@@ -32,6 +32,7 @@ public final class WalkBudget {
 
     private final LongSupplier used;
     private final Set<Walk> walks = new CopyOnWriteArraySet<>();
+    private volatile LongSupplier requestBytes = () -> 0;
     private volatile long heapBytes = Runtime.getRuntime().maxMemory();
 
     /** @param used the current size of the node's keys and values */
@@ -47,6 +48,11 @@ public final class WalkBudget {
     /** Sets the node's share of the heap, for a process that runs several nodes. */
     public void heapBytes(long bytes) {
         heapBytes = bytes;
+    }
+
+    /** Sets the source of what requests and clients hold of the heap. */
+    public void requestBytes(LongSupplier bytes) {
+        requestBytes = bytes;
     }
 
     /** The bytes of old values retained by all walks. */
@@ -82,7 +88,8 @@ public final class WalkBudget {
     }
 
     private long budgetBytes() {
-        return Math.max(heapBytes / 100 * KEPT_PERCENT, heapBytes / 100 * HELD_PERCENT_MAX - used.getAsLong());
+        long held = used.getAsLong() + requestBytes.getAsLong();
+        return Math.max(heapBytes / 100 * KEPT_PERCENT, heapBytes / 100 * HELD_PERCENT_MAX - held);
     }
 
     /**

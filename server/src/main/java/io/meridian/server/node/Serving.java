@@ -186,6 +186,7 @@ public final class Serving implements AutoCloseable {
                     components.add("Kafka parts", new KafkaParts(config, metadata::topology, store, router, leaders));
             leaderEndpoint.serve(leaders);
             Components.every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
+            store.walkMemory().requestBytes(budget::used);
             Components.every(
                     timer,
                     SAMPLE_MILLIS,
