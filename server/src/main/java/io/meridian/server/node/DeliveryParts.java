@@ -74,7 +74,8 @@ public final class DeliveryParts implements AutoCloseable {
         this.sender = new Sender(
                 ports,
                 () -> TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()),
-                senderSettings(config, heapBytes), router.budget(),
+                senderSettings(config, heapBytes),
+                router.budget(),
                 clock);
         this.requestsMax = withinDescriptorLimit(config.queue().deliveriesMax());
         this.dispatcher = new Dispatcher(

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
-import io.meridian.engine.budget.Use;
-import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.budget.Backlog;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;

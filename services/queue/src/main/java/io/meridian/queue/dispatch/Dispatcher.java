@@ -47,7 +47,11 @@ public final class Dispatcher implements AutoCloseable {
     /** The dispatcher begins with the first {@link #tick}. The caller closes the sender. */
     public Dispatcher(Router router, Sender sender, Function<Database, QueuePolicy> policies, Limits limits) {
         this.node = new DispatchContext(
-                router, sender, policies, new Capacity(limits.requests, limits.bytes, router.budget()), new AlarmListener());
+                router,
+                sender,
+                policies,
+                new Capacity(limits.requests, limits.bytes, router.budget()),
+                new AlarmListener());
         router.catalog().onChange(this::onCatalogChange);
     }
 

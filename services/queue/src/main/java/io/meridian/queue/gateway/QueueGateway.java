@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.gateway;
 
-import io.meridian.router.budget.SharedBudget;
-import io.meridian.engine.budget.Use;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.budget.Use;
 import io.meridian.http.ErrorFormat;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
@@ -17,6 +16,7 @@ import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.common.QueueToken;
 import io.meridian.queue.common.UserIds;
 import io.meridian.router.Router;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.service.Caller;
 import io.meridian.router.service.RequestSession;
 import io.meridian.time.NodeClock;
@@ -82,7 +82,8 @@ public final class QueueGateway {
                 .toArray(Route[]::new));
         this.rights = new QueueRights(backend.router().commands());
         this.webhooks = new Webhooks(backend.userIds(), backend.router().credentials(), clock);
-        this.budget = new HandlerBudget(new SharedBudget(backend.router().budget(), Use.REPLIES, backend.resultBytesMax()));
+        this.budget =
+                new HandlerBudget(new SharedBudget(backend.router().budget(), Use.REPLIES, backend.resultBytesMax()));
         this.audit = new QueueAudit(backend.router().counters().audit());
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.send;
 
-import io.meridian.engine.budget.Use;
-import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.budget.Backlog;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -28,7 +28,12 @@ public final class Sender implements AutoCloseable {
     // Guarded by the monitor.
     private boolean isClosed;
 
-    public Sender(ClusterPorts cluster, LongSupplier wallMillis, SenderSettings settings, NodeBudget budget, NodeClock clock) {
+    public Sender(
+            ClusterPorts cluster,
+            LongSupplier wallMillis,
+            SenderSettings settings,
+            NodeBudget budget,
+            NodeClock clock) {
         this.shared = new SendLoop.Shared(
                 settings,
                 cluster,

@@ -4,9 +4,9 @@ package io.meridian.queue.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.router.budget.SharedBudget;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.queue.gateway.HandlerBudget.Permit;
+import io.meridian.router.budget.SharedBudget;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.meridian.queue.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.budget.Use;
 import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.send;
 
-import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
@@ -93,7 +93,8 @@ final class SenderFixture implements AfterEachCallback {
                             stallMillis,
                             drainMillis,
                             idleMillis,
-                            responseBytes), NodeBudget.ofHeap(1L << 34),
+                            responseBytes),
+                    NodeBudget.ofHeap(1L << 34),
                     NodeClock.ofSystem());
         }
         return sender;
