@@ -41,11 +41,9 @@ final class VerifyingDirectory extends FilterDirectory {
 
     @Override
     public IndexInput openInput(String name, IOContext context) throws IOException {
-        // Lucene confines the mapping of a file that is read once to one thread, and may refuse to clone it.
-        IndexInput mapped =
-                in.openInput(name, context.hints().contains(ReadOnceHint.INSTANCE) ? IOContext.DEFAULT : context);
+        IndexInput mapped = in.openInput(name, context);
         try {
-            return new VerifyingInput(new OpenFile(mapped));
+            return new VerifyingInput(new OpenFile(mapped, context.hints().contains(ReadOnceHint.INSTANCE)));
         } catch (IOException | RuntimeException | InternalError failed) {
             IOUtils.closeWhileHandlingException(mapped);
             throw failed;
@@ -55,9 +53,11 @@ final class VerifyingDirectory extends FilterDirectory {
     /** A mapped file and the checksums of its blocks, which all of its inputs share. */
     final class OpenFile {
         private final IndexInput mapped;
+        private final boolean isConfined;
         private final int[] checksums;
 
-        private OpenFile(IndexInput mapped) throws IOException {
+        private OpenFile(IndexInput mapped, boolean isConfined) throws IOException {
+            this.isConfined = isConfined;
             this.mapped = mapped;
             long length = mapped.length();
             this.checksums = new int[Math.toIntExact(Math.ceilDiv(length, BLOCK_BYTES))];
@@ -68,7 +68,7 @@ final class VerifyingDirectory extends FilterDirectory {
             long covered = length - Long.BYTES;
             CRC32 whole = new CRC32();
             byte[] block = new byte[BLOCK_BYTES];
-            IndexInput source = mapped.clone();
+            IndexInput source = newSource();
             for (int number = 0; number < checksums.length; number++) {
                 long start = (long) number * BLOCK_BYTES;
                 int bytes = (int) Math.min(BLOCK_BYTES, length - start);
@@ -81,7 +81,12 @@ final class VerifyingDirectory extends FilterDirectory {
             }
         }
 
-        /** The whole file, unchecked. Each reader needs its own clone. */
+        /** An input for one reader. A file that is read once is confined to a thread, and Lucene may not clone it. */
+        IndexInput newSource() {
+            return isConfined ? mapped : mapped.clone();
+        }
+
+        /** The whole file, unchecked. */
         IndexInput mapped() {
             return mapped;
         }

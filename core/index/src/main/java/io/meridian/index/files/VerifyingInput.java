@@ -61,7 +61,7 @@ final class VerifyingInput extends IndexInput implements RandomAccessInput {
             throw new EOFException("position " + at + " is outside " + this);
         }
         if (source == null) {
-            source = file.mapped().clone();
+            source = file.newSource();
             block = new byte[BLOCK_BYTES];
         }
         long start = (offset + at) & -BLOCK_BYTES;
