@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.damage;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.damage.Contents.Part;
@@ -66,7 +64,9 @@ record Template(Setup setup, ClusterPlan plan, Path folder) {
         contents.write(Part.LOGGED);
         awaitApplied(replicas);
         for (String node : setup.running(plan)) {
-            assertThat(new Contents(cluster, node).read(Part.INDEXED)).allMatch(Contents.Answer::isRight);
+            Await.until(
+                    node + " has indexed the keys",
+                    () -> new Contents(cluster, node).read(Part.INDEXED).stream().allMatch(Contents.Answer::isRight));
         }
         Path retention = folder.resolve(setup.damagedNode(plan)).resolve(replicaFolder() + "retention");
         Await.until("the retention is recorded", () -> setup != Setup.RETAINING || Files.exists(retention));
