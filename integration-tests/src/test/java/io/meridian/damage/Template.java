@@ -66,7 +66,8 @@ record Template(Setup setup, ClusterPlan plan, Path folder) {
         for (String node : setup.running(plan)) {
             Await.until(
                     node + " has indexed the keys",
-                    () -> new Contents(cluster, node).read(Part.INDEXED).stream().allMatch(Contents.Answer::isRight));
+                    () -> new Contents(cluster, node)
+                            .read(Part.INDEXED).stream().allMatch(Contents.Answer::isRight));
         }
         Path retention = folder.resolve(setup.damagedNode(plan)).resolve(replicaFolder() + "retention");
         Await.until("the retention is recorded", () -> setup != Setup.RETAINING || Files.exists(retention));
