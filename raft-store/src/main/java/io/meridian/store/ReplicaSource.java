@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotExpansion;
+import io.meridian.engine.cold.ColdRecord;
+import io.meridian.engine.cold.ColdValueException;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.Sleepers;
+import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.segment.Segment;
+import io.meridian.store.backup.Backup;
 import io.meridian.store.backup.HeldSegments;
+import io.meridian.store.backup.LostKeys;
 import io.meridian.store.backup.Position;
 import io.meridian.store.backup.RecoveredSegments;
 import io.meridian.store.backup.Source;
@@ -25,7 +32,6 @@ import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.NoDigestException;
-import io.meridian.store.state.ReplicaDigest;
 import io.meridian.time.NodeClock;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -56,6 +62,9 @@ public final class ReplicaSource implements Source {
     private static final int SNAPSHOT_TRIES = 5;
     /** Long enough for another snapshot of a large state to run in between. */
     private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(30);
+
+    /** How long one backup may wait in all for peers that then do not send a damaged value. */
+    private static final Duration MISSED_COPIES_TIMEOUT = Duration.ofMinutes(1);
 
     private final Replica replica;
     private final NodeClock nodeClock;
@@ -181,10 +190,12 @@ public final class ReplicaSource implements Source {
             isLinked = SnapshotExpansion.isNeededFor(in);
         }
         long bytes = isLinked ? 0 : Files.size(file);
-        InputStream snapshot = isLinked ? expanded(file, snapshotIndex) : new HeldSnapshot(file, snapshotIndex);
+        DamagedValues damaged = new DamagedValues();
+        InputStream snapshot =
+                isLinked ? expanded(file, snapshotIndex, damaged) : new HeldSnapshot(file, snapshotIndex);
         Sleepers sleepers = new HeldSleepers(stubs, file, snapshotIndex);
         try {
-            return withDigest(snapshot, sleepers, bytes, snapshotIndex);
+            return withDigest(snapshot, sleepers, damaged, bytes, snapshotIndex);
         } catch (IOException | RuntimeException failed) {
             snapshot.close();
             sleepers.close();
@@ -193,7 +204,7 @@ public final class ReplicaSource implements Source {
     }
 
     /** A backup holds the cold values themselves, so that it has no garbage, and does not depend on the replica. */
-    private InputStream expanded(Path file, long index) throws IOException {
+    private InputStream expanded(Path file, long index, DamagedValues damaged) throws IOException {
         InputStream linked = new HeldSnapshot(file, index);
         try {
             HeldColdFiles cold = replica.sleep()
@@ -202,7 +213,7 @@ public final class ReplicaSource implements Source {
                     .hold(
                             ReplicaFolder.snapshotIn(folder.snapshot(), index),
                             context.commands().values());
-            return new FilterInputStream(new SnapshotExpansion(linked, cold)) {
+            return new FilterInputStream(new SnapshotExpansion(linked, cold, damaged)) {
                 @Override
                 public void close() throws IOException {
                     try (cold) {
@@ -258,24 +269,34 @@ public final class ReplicaSource implements Source {
         nodeClock.sleep(PAUSE_MILLIS); // polled: a replica does not signal when a walk finishes or when it stops
     }
 
-    private Saved withDigest(InputStream snapshot, Sleepers sleepers, long bytes, long snapshotIndex)
+    private Saved withDigest(
+            InputStream snapshot, Sleepers sleepers, DamagedValues damaged, long bytes, long snapshotIndex)
             throws IOException {
         Map<Integer, List<Segment>> needed = state.read(RecoveredSegments::neededBy);
         AtomicLong millis = new AtomicLong();
+        AtomicLong at = new AtomicLong();
         LongSupplier index = () -> {
             millis.set(agreedClockMillis());
             // The snapshot may end with an internal Raft entry that the replica has not counted yet.
-            return Math.max(snapshotIndex, appliedIndex());
+            at.set(Math.max(snapshotIndex, appliedIndex()));
+            return at.get();
         };
-        ReplicaDigest digest;
+        String digest = Backup.NO_DIGEST;
         try {
-            digest = replica.digestCoordinator().now(index, DIGEST_TIMEOUT);
+            digest = replica.digestCoordinator()
+                    .now(index, DIGEST_TIMEOUT)
+                    .value()
+                    .toString();
+        } catch (ColdValueException unreadable) {
+            if (!mayLackKeys()) {
+                throw new IOException(unreadable.getMessage(), unreadable);
+            }
         } catch (
                 NoDigestException
                         none) { // Reported like any failure of one group's backup, so that the other groups continue.
             throw new IOException(none.getMessage(), none);
         }
-        long term = termAt(digest.index());
+        long term = termAt(at.get());
         if (term == 0) {
             throw new IOException("the log was compacted while the digest was being computed");
         }
@@ -283,11 +304,59 @@ public final class ReplicaSource implements Source {
                 snapshot,
                 bytes,
                 snapshotIndex,
-                new Position(digest.index(), term),
+                new Position(at.get(), term),
                 millis.get(),
-                digest.value().toString(),
+                digest,
                 sleepers,
-                needed);
+                needed,
+                () -> damaged.lost);
+    }
+
+    /** Version 0.4.0 could not read such a backup. */
+    private boolean mayLackKeys() {
+        return replica.featureLevel() >= FeatureLevels.LEVEL_5;
+    }
+
+    /** Looks for the values that a snapshot's files no longer have, and records those that a backup must leave out. */
+    private final class DamagedValues implements KeysSnapshot.OtherCopies {
+        private LostKeys lost = LostKeys.NONE;
+        private long missedNanos;
+
+        @Override
+        public Optional<Bytes> find(ColdValueException failure, ColdRecord record) {
+            // A stopping node interrupts the read of an intact value.
+            if (Thread.currentThread().isInterrupted() || raft.isClosed()) {
+                throw failure;
+            }
+            ValueVersion value = failure.value().orElseThrow();
+            Optional<Bytes> copy = record.equals(ColdRecord.LOST)
+                    ? Optional.empty()
+                    : ownCopy(value).or(() -> peersCopy(value, record));
+            if (copy.isEmpty() && !mayLackKeys()) {
+                throw failure;
+            }
+            lost = copy.isEmpty() ? lost.and(value) : lost;
+            return copy;
+        }
+
+        /** The replica may have repaired the value since the snapshot. */
+        private Optional<Bytes> ownCopy(ValueVersion value) {
+            try {
+                return state.read(group -> group.coldValues().encoded(value));
+            } catch (ColdValueException _) {
+                return Optional.empty();
+            }
+        }
+
+        private Optional<Bytes> peersCopy(ValueVersion value, ColdRecord record) {
+            if (missedNanos > MISSED_COPIES_TIMEOUT.toNanos()) {
+                return Optional.empty();
+            }
+            long startedNanos = nodeClock.nanos();
+            Optional<Bytes> copy = replica.sleep().cold().fetchCopy(value, record);
+            missedNanos += copy.isEmpty() ? nodeClock.nanos() - startedNanos : 0;
+            return copy;
+        }
     }
 
     /** The files of a snapshot's sleeping databases, which stay on the disk after those have changed. */

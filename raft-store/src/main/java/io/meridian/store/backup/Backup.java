@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  * @param id its creation time and some random digits
  * @param epoch the epoch of the source replica
  * @param millis the agreed wall clock time of the backed-up state
+ * @param digest {@link #NO_DIGEST} if the replica could not read all of its values
  * @param bytes the total size of its parts, including those that it shares with other backups
  * @param databases the names of the configured databases at that time, by id. The state has only the ids of those, but
  *     the records of managed ones
@@ -34,6 +35,7 @@ import java.util.regex.Pattern;
  * @param segmentBytes the total length of its topics' segments, which are in another list; see {@link SharedFiles}
  * @param lostSegments those that its state names, but that are not in that list
  * @param lostSleepers the ids of the sleeping databases whose files it lacks
+ * @param lostKeys the keys whose cold values it lacks; from feature level 5
  */
 public record Backup(
         long incarnation,
@@ -49,7 +51,15 @@ public record Backup(
         int sleepers,
         long segmentBytes,
         LostSegments lostSegments,
-        List<Integer> lostSleepers) {
+        List<Integer> lostSleepers,
+        LostKeys lostKeys) {
+    public static final String NO_DIGEST = "-";
+
+    /** Follows the lost sleepers of a manifest that has lost keys. It is no database's id. */
+    private static final int LOST_KEYS_MARK = Integer.MAX_VALUE;
+
+    private static final Codec<LostKeys> LOST_KEYS = Codec.of(LostKeys.class);
+
     /** Matches any file of a backup, and captures the incarnation, the id, and the time within the id. */
     static final Pattern NAME = Pattern.compile("([0-9a-f]{16})/backups/((\\d{8}T\\d{6}Z)-[0-9a-f]{6})/.+");
 
@@ -72,7 +82,15 @@ public record Backup(
         if (!lostSleepers.isEmpty()) {
             all.add(describeLost(lostSleepers));
         }
+        if (!lostKeys.isEmpty()) {
+            all.add(lostKeys.describe());
+        }
         return all;
+    }
+
+    /** How many sleeping databases and keys it lacks. An earlier backup and the archive may have them. */
+    long lostCount() {
+        return lostSleepers.size() + lostKeys.count();
     }
 
     static String describeLost(List<Integer> sleepers) {
@@ -170,6 +188,10 @@ public record Backup(
             out.bytes(LOST_SEGMENTS.encode(lostSegments));
         }
         lostSleepers.forEach(out::varint);
+        if (!lostKeys.isEmpty()) {
+            out.varint(LOST_KEYS_MARK);
+            out.bytes(LOST_KEYS.encode(lostKeys));
+        }
         return out.toBytes();
     }
 
@@ -200,13 +222,18 @@ public record Backup(
                 in.isAtEnd() ? 0 : (int) in.varint(),
                 in.isAtEnd() ? 0 : in.varint(),
                 in.isAtEnd() ? LostSegments.NONE : LOST_SEGMENTS.decode(in.bytes()),
-                remainingIds(in));
+                lostSleepersIn(in),
+                in.isAtEnd() ? LostKeys.NONE : LOST_KEYS.decode(in.bytes()));
     }
 
-    private static List<Integer> remainingIds(ByteReader in) {
+    private static List<Integer> lostSleepersIn(ByteReader in) {
         List<Integer> ids = new ArrayList<>();
         while (!in.isAtEnd()) {
-            ids.add((int) in.varint());
+            int id = (int) in.varint();
+            if (id == LOST_KEYS_MARK) {
+                break;
+            }
+            ids.add(id);
         }
         return ids;
     }

@@ -88,7 +88,8 @@ final class BackupWriter {
                     saved.sleepers().stubs().size(),
                     uploadedSegments.bytes(),
                     uploadedSegments.lost(),
-                    lostSleepers);
+                    lostSleepers,
+                    saved.lostKeys().get());
             // Shared by all backups of the incarnation, so it stays if this one fails.
             files.put(origin.get().nameFor(names.incarnation()), Bytes.EMPTY);
             // Once the manifest may exist, another node may reuse these files, so only retention may delete them.

@@ -314,9 +314,8 @@ public final class Inventory {
                         .thenComparingLong(reach -> archive(reach.backup().incarnation())
                                 .versionOf(reach.end().term()))
                         .thenComparing(Coverage::end)
-                        // An earlier backup and the archive have the databases that a later one lacks.
-                        .thenComparingInt(
-                                reach -> -reach.backup().lostSleepers().size())
+                        // An earlier backup and the archive have the databases and keys that a later one lacks.
+                        .thenComparingLong(reach -> -reach.backup().lostCount())
                         .thenComparing(reach -> reach.backup().position())
                         .thenComparingLong(reach -> reach.backup().millis()));
     }

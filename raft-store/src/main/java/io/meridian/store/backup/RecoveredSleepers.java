@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SleepFile;
+import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.lock.ReaderGate;
@@ -62,6 +63,8 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
     private final Set<String> spilled = new HashSet<>();
     // The databases that were asleep in the backup.
     private final Set<Integer> asleep = new TreeSet<>();
+    // The databases that cannot sleep, because the backup has omitted some of their values.
+    private final Set<Integer> withLostKeys = new HashSet<>();
     private @Nullable Path folder;
     private int featureLevel;
     private boolean mayAnySleep;
@@ -108,6 +111,8 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
         this.files = files;
         this.backup = backup;
         this.scratch = scratch;
+        // No file of lost keys is there, so reading one fails as it did on the node.
+        cold.readFrom(scratch.parent());
         if (backup.sleepers() > 0) {
             SleeperFile.decoded(files.get(backup.names().sleepers())).forEach(file -> uploaded.put(file.name(), file));
         }
@@ -304,7 +309,8 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
     }
 
     private void spill(GroupState state, int database) {
-        Residency.Departure departure = state.residency().beginSleep(database);
+        Residency.Departure departure =
+                withLostKeys.contains(database) ? null : state.residency().beginSleep(database);
         if (departure == null || departure.bytes() < Residency.SLEEP_BYTES_MIN) {
             return;
         }
@@ -313,6 +319,11 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
             var _ = state.residency().finishSleep(departure, unchanged != null ? unchanged : write(departure));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
+        } catch (ColdValueException unreadable) {
+            if (backup.lostKeys().isEmpty()) {
+                throw new UncheckedIOException(new IOException(unreadable.getMessage(), unreadable));
+            }
+            withLostKeys.add(database);
         }
     }
 

@@ -6,6 +6,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotReader;
+import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.EntryReader;
@@ -56,6 +57,7 @@ public final class Recovery {
      * @param segments likewise, the files of its topics
      * @param millis the agreed wall clock time of its last entry
      * @param digest as the group's replicas had it at this index
+     * @param lostKeys those whose values it lacks
      * @param databases by id, including those that only a later backup lists, since the archive may have their keys
      * @param isGoalInGap whether the requested time lies in a gap, and this is the last state before it
      * @param damage if the latest state was requested: what is wrong with a newer backup that was skipped
@@ -68,6 +70,7 @@ public final class Recovery {
             long index,
             long millis,
             String digest,
+            LostKeys lostKeys,
             Map<Integer, String> databases,
             boolean isGoalInGap,
             Optional<String> damage)
@@ -391,7 +394,8 @@ public final class Recovery {
                     + goal.time().get() + ": the last time before its gap is " + Instant.ofEpochMilli(knownMillis)
                     + (reach.mayCatchUp() ? ". If the group still runs, the rest may just not be archived yet" : ""));
         }
-        String digest = index == backup.position().index() ? backup.digest() : digest();
+        LostKeys lostKeys = LostKeys.declareIn(state);
+        String digest = index == backup.position().index() && hasDigest() ? backup.digest() : digest();
         Optional<String> damage = goal.isNewest() ? found.damageAfter(backup) : Optional.empty();
         return new Recovered(
                 state,
@@ -401,6 +405,7 @@ public final class Recovery {
                 index,
                 millis,
                 digest,
+                lostKeys,
                 found.databases(backup.incarnation()),
                 isInGap,
                 damage);
@@ -428,11 +433,19 @@ public final class Recovery {
             }
         }
         index = backup.position().index();
+        if (!hasDigest()) {
+            return;
+        }
         String digest = digest();
         if (!digest.equals(backup.digest())) {
             throw new UnusableException("backup " + backup.id() + " has the digest " + digest + " at index " + index
                     + ", but the replica that it was made of had " + backup.digest());
         }
+    }
+
+    /** Whether the backup's state can be compared with its replica's. Otherwise only checksums protect it. */
+    private boolean hasDigest() {
+        return backup.lostKeys().isEmpty() && !backup.digest().equals(Backup.NO_DIGEST);
     }
 
     /** Applies entries up to an index; returns false if it stopped early at an entry later than the given time. */
@@ -473,8 +486,17 @@ public final class Recovery {
 
     private void apply(EntryPack.Entry entry) throws IOException {
         EntryCursor sections = state.open(entry.index(), entry.bytes());
-        while (sections.hasNext()) {
-            var _ = sections.applyNext(null);
+        try {
+            while (sections.hasNext()) {
+                var _ = sections.applyNext(null);
+            }
+        } catch (ColdValueException unreadable) {
+            if (backup.lostKeys().isEmpty() || unreadable.value().isEmpty()) {
+                throw new IOException(unreadable.getMessage(), unreadable);
+            }
+            throw new UnusableException("backup " + backup.id() + " lacks "
+                    + unreadable.value().get().describe() + ", but entry " + entry.index()
+                    + " needs it. Restore an earlier --time");
         }
         segments.afterEntry(state);
         // Discards the other effects, which have no listeners here.

@@ -30,12 +30,12 @@ final class Retention {
         Inventory found = Inventory.read(files);
         long horizon =
                 trustedMillis(found, newest, policy.interval()) - policy.keep().toMillis();
-        if (!newest.lostSleepers().isEmpty()) {
-            // The last complete backup and the archive after it may be the last copy of these databases.
+        if (newest.lostCount() > 0) {
+            // The last complete backup and the archive after it may be the last copy of these databases or keys.
             horizon = Math.min(
                     horizon,
                     found.best(reach -> reach.backup().incarnation() == newest.incarnation()
-                                    && reach.backup().lostSleepers().isEmpty())
+                                    && reach.backup().lostCount() == 0)
                             .map(reach -> reach.backup().millis())
                             .orElse(horizon));
         }

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A replica as the source of backups. Thread-safe. */
 public interface Source {
@@ -63,6 +64,7 @@ public interface Source {
      * @param sleepers the rest of the snapshot, which the caller must close too
      * @param segments {@link RecoveredSegments#neededBy} some state from the snapshot's to the digest's. The entries
      *     after the snapshot have all later batches
+     * @param lostKeys those that the snapshot lacks, once it has been read
      */
     record Saved(
             InputStream snapshot,
@@ -72,7 +74,8 @@ public interface Source {
             long millis,
             String digest,
             Sleepers sleepers,
-            Map<Integer, List<Segment>> segments) {}
+            Map<Integer, List<Segment>> segments,
+            Supplier<LostKeys> lostKeys) {}
 
     /** The files of the databases that are asleep in a snapshot. They stay readable until this is closed. */
     interface Sleepers extends Closeable {

@@ -374,7 +374,8 @@ final class History implements Source {
                 agreedClockMillis(),
                 digestAt(log.size() - (reportsWrongDigest ? 1 : 0)),
                 sleepers,
-                segments);
+                segments,
+                () -> LostKeys.NONE);
     }
 
     private final class SavedSleepers implements Sleepers {

@@ -262,7 +262,8 @@ final class SleeperBackupsTest extends BackupFixture {
                         0,
                         0,
                         LostSegments.NONE,
-                        List.of()));
+                        List.of(),
+                        LostKeys.NONE));
         assertThat(Backup.decoded(names, hex(earlier + "03")).sleepers()).isEqualTo(3);
         assertThat(SleeperFile.decoded(hex("0161016205"))).containsExactly(new SleeperFile("a", "b", 5));
     }

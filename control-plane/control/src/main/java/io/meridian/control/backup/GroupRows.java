@@ -27,6 +27,9 @@ final class GroupRows {
             List<String> problems = new ArrayList<>();
             recovered.damage().ifPresent(problems::add);
             recovered.sleepers().describeLost(recovered.state()).ifPresent(problems::add);
+            if (!recovered.lostKeys().isEmpty()) {
+                problems.add(recovered.lostKeys().describe());
+            }
             return new Row(
                     recovered.backup().id(),
                     recovered.index(),

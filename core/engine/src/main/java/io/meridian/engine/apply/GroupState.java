@@ -9,6 +9,7 @@ import io.meridian.engine.EntryContext;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.MetadataDocument;
 import io.meridian.engine.database.RestoreLock;
@@ -139,6 +140,11 @@ public final class GroupState {
         boolean isLoading = keys.context().restoreLocks().of(database).stage() == RestoreLock.Stage.LOADING;
         TablePart.Restore restore = isLoading ? TablePart.Restore.GROUP_WITH_SOME_ROWS : TablePart.Restore.GROUP;
         return changeRestored(database, hidden -> keys.parts().afterRestore(hidden, restore));
+    }
+
+    /** Gives up a value of a restored state, as {@link Section.LoseValues} would. */
+    public void loseRestored(ValueVersion value) {
+        keys.lose(value);
     }
 
     private <T> T changeKeyspace(int database, Function<NumberedKeyspace, T> change) {

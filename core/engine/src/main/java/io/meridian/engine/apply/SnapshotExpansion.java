@@ -4,12 +4,14 @@ package io.meridian.engine.apply;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotExpansion extends InputStream {
     private final InputStream linked;
     private final ColdSource disk;
+    private final KeysSnapshot.OtherCopies others;
     private final BlockReader in;
     private final BlockWriter out = new BlockWriter();
     private final ByteWriter converted = new ByteWriter(SnapshotCursor.BLOCK_BYTES_MAX);
@@ -31,6 +34,17 @@ public final class SnapshotExpansion extends InputStream {
     private record Run(ByteReader from, ByteWriter to) {}
 
     public SnapshotExpansion(InputStream linked, ColdSource disk) {
+        this(linked, disk, (failure, record) -> {
+            if (record.equals(ColdRecord.LOST)) {
+                return Optional.empty();
+            }
+            throw failure;
+        });
+    }
+
+    /** The same, but asks for other copies of damaged values, and may leave those out. */
+    public SnapshotExpansion(InputStream linked, ColdSource disk, KeysSnapshot.OtherCopies others) {
+        this.others = others;
         this.linked = linked;
         this.disk = disk;
         this.in = new BlockReader(linked);
@@ -98,7 +112,7 @@ public final class SnapshotExpansion extends InputStream {
         }
         run = new Run(in.content(kind), out.beginRun(kind));
         if (kind == SnapshotCursor.KEYS) {
-            KeysSnapshot.expandStubs(run.from, run.to, disk);
+            KeysSnapshot.expandStubs(run.from, run.to, disk, others);
         }
     }
 

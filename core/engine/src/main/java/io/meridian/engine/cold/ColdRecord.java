@@ -13,4 +13,7 @@ public record ColdRecord(long file, int offset, int length, int checksum) {
      * the live bytes of its file the number of such values.
      */
     public static final ColdRecord LOST = new ColdRecord(0, 0, 1, 0);
+
+    /** Stands for a value that a backup could not read. Entries after the backup may still have read it. */
+    public static final ColdRecord OMITTED = new ColdRecord(0, 1, 1, 0);
 }

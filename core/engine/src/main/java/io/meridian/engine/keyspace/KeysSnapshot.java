@@ -5,12 +5,15 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
+import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdSource;
+import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.packed.SlotBatch;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -188,8 +191,15 @@ public final class KeysSnapshot {
         }
     }
 
+    /** Finds the content of a record that cannot be read. It may throw the failure. */
+    @FunctionalInterface
+    public interface OtherCopies {
+        /** Empty to write a stub instead of the value: {@link ColdRecord#OMITTED}, unless it is lost already. */
+        Optional<Bytes> find(ColdValueException failure, ColdRecord record);
+    }
+
     /** Copies the start of what {@link #writeLinked} wrote, with values for its stubs. The rest needs no change. */
-    public static void expandStubs(ByteReader in, ByteWriter out, ColdSource disk) {
+    public static void expandStubs(ByteReader in, ByteWriter out, ColdSource disk, OtherCopies others) {
         int database = (int) in.varint();
         int number = in.u8();
         out.varint(database);
@@ -203,7 +213,16 @@ public final class KeysSnapshot {
                 return;
             }
             byte[] stub = in.bytes().toArray();
-            write(out, Slot.isLost(stub) ? stub : Slot.loaded(database, number, stub, disk));
+            Object slot;
+            try {
+                slot = Slot.loaded(database, number, stub, disk);
+            } catch (ColdValueException failed) {
+                ColdRecord record = Slot.stub(stub).record();
+                slot = others.find(failed, record)
+                        .map(copy -> Slot.warmed(stub, disk.types().read(new ByteReader(copy))))
+                        .orElseGet(() -> Slot.isLost(stub) ? stub : Slot.cooled(stub, ColdRecord.OMITTED));
+            }
+            write(out, slot);
         }
     }
 

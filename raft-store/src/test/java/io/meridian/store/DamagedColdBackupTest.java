@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.cold.ColdRecord;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.store.backup.Backup;
+import io.meridian.store.backup.BackupPolicy;
+import io.meridian.store.backup.FolderTarget;
+import io.meridian.store.backup.GroupBackups;
+import io.meridian.store.backup.GroupFiles;
+import io.meridian.store.backup.Inventory;
+import io.meridian.store.backup.ProgressListener;
+import io.meridian.store.backup.RecoveredSleepers;
+import io.meridian.store.backup.Recovery;
+import io.meridian.store.backup.RestorePoint;
+import io.meridian.store.cold.ColdFile;
+import io.meridian.store.files.StoreException;
+import io.meridian.store.memory.MemoryRules;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backs up a replica whose cold file is damaged. */
+final class DamagedColdBackupTest {
+    private static final int KEYS = 40;
+    private static final String VALUE = "v".repeat(1_000);
+    private static final BackupPolicy BRIEF_RETENTION =
+            new BackupPolicy(Duration.ofDays(1), Duration.ZERO, Duration.ofMillis(1));
+
+    private final TestClient client = new TestClient();
+
+    @TempDir
+    private Path directory;
+
+    private StoreCluster withColdValues(String... voters) throws IOException, StoreException {
+        StoreCluster cluster = new StoreCluster(directory, List.of(voters), List.of());
+        cluster.setUp(store -> store.databaseRules(
+                0, new MemoryRules.DatabaseRules(Optional.empty(), Optional.empty(), Optional.of(true))));
+        cluster.startAll();
+        String[] lines = IntStream.range(0, KEYS)
+                .mapToObj(i -> "SET k" + i + " " + VALUE)
+                .toArray(String[]::new);
+        assertThat(client.run(cluster, lines).replies()).noneMatch(Reply.Failure.class::isInstance);
+        cluster.awaitEqualDigests();
+        cluster.leader().sleep().cold().force(() -> true);
+        cluster.compactLog();
+        return cluster;
+    }
+
+    private static void damage(StoreCluster cluster, String key) throws IOException {
+        ColdRecord record = cluster.leader()
+                .state()
+                .read(group -> Objects.requireNonNull(group.coldValues().stubOf(0, 0, Bytes.of(key))))
+                .record();
+        Path folder = cluster.groupDirectoryOf(cluster.leaderName()).resolve("cold");
+        try (FileChannel file =
+                FileChannel.open(folder.resolve(ColdFile.nameOf(record.file())), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(8), record.offset() + 10);
+        }
+    }
+
+    private static long keysOf(StoreCluster cluster) {
+        return cluster.leader().state().read(GroupState::size);
+    }
+
+    private GroupFiles files() throws IOException {
+        return new GroupFiles(
+                new FolderTarget(Files.createDirectories(directory.resolve("target"))), "shop", StoreCluster.GROUP);
+    }
+
+    private GroupBackups backups() throws IOException {
+        return new GroupBackups(files(), BRIEF_RETENTION, Map.of(), List::of);
+    }
+
+    private Backup backUp(StoreCluster cluster) throws IOException {
+        return backups().backUp(cluster.leader().source(), ProgressListener.NONE);
+    }
+
+    /** With so little memory that the database would sleep. */
+    private Recovery.Recovered recover(RestorePoint goal) throws IOException {
+        RecoveredSleepers.Scratch scratch = new RecoveredSleepers.Scratch(directory.resolve("scratch"), 200_000, true);
+        return Recovery.recover(files(), goal, AllCommands.TABLE, ProgressListener.NONE, _ -> false, scratch);
+    }
+
+    private List<Backup> stored() throws IOException {
+        return Inventory.read(files()).coverages().stream()
+                .map(Inventory.Coverage::backup)
+                .toList();
+    }
+
+    @Test
+    void aBackupLacksOnlyTheDamagedKeysAndTheLastCompleteOneIsKept() throws Exception {
+        try (StoreCluster cluster = withColdValues("a")) {
+            Backup complete = backUp(cluster);
+            damage(cluster, "k7");
+            damage(cluster, "k9");
+
+            Backup partial = complete;
+            for (int i = 0; i < 3; i++) {
+                client.run(cluster, "INCR n");
+                partial = backUp(cluster);
+            }
+
+            assertThat(partial.omissions()).singleElement().asString().contains("\"k7\" of database 0", "\"k9\"");
+            assertThat(stored()).contains(complete, partial);
+            try (Recovery.Recovered recovered = recover(RestorePoint.ofBackup(partial.id()))) {
+                assertThat(recovered.state().size()).isEqualTo(keysOf(cluster));
+                assertThat(recovered.state().coldValues().lostCount()).isEqualTo(2);
+                assertThat(recovered.lostKeys().names())
+                        .containsExactly("key \"k7\" of database 0", "key \"k9\" of database 0");
+                assertThat(recovered.state().digest()).hasToString(recovered.digest());
+            }
+
+            client.run(cluster, "DEL k7", "SET k9 new");
+            assertThat(backUp(cluster).omissions()).isEmpty();
+        }
+    }
+
+    @Test
+    void archivedEntriesReplaceLostKeys() throws Exception {
+        try (StoreCluster cluster = withColdValues("a")) {
+            damage(cluster, "k7");
+            damage(cluster, "k9");
+            GroupBackups.LeaderWork leader = backups().lead(cluster.leader().source(), Runnable::run);
+            leader.tick(0);
+            client.run(cluster, "SET k7 new", "DEL k9");
+            leader.end();
+
+            assertThat(stored())
+                    .singleElement()
+                    .satisfies(backup -> assertThat(backup.lostKeys().count()).isEqualTo(2));
+            try (Recovery.Recovered recovered = recover(RestorePoint.NEWEST)) {
+                assertThat(recovered.lostKeys().isEmpty()).isTrue();
+                assertThat(recovered.state().size()).isEqualTo(keysOf(cluster));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aPeerSuppliesTheValue() throws Exception {
+        try (StoreCluster cluster = withColdValues("a", "b", "c")) {
+            damage(cluster, "k7");
+
+            Backup backup = backUp(cluster);
+
+            assertThat(backup.omissions()).isEmpty();
+            try (Recovery.Recovered recovered = recover(RestorePoint.ofBackup(backup.id()))) {
+                assertThat(recovered.state().size()).isEqualTo(keysOf(cluster));
+            }
+        }
+    }
+}
