@@ -27,6 +27,7 @@ record Cell(Setup setup, FileKind kind, Damage damage, boolean isRunning) {
             case RETENTION, RETAINED_SNAPSHOT -> setup == Setup.RETAINING;
             // Nobody asks a sole voter to remember it.
             case PEERS -> setup.hasPeers();
+            case REPLAY_COPIES -> setup == Setup.ALONE;
             default -> setup == Setup.LEARNER ? kind.isOfReplica() : setup != Setup.RETAINING;
         };
     }

@@ -44,6 +44,8 @@ record Contents(LocalCluster cluster, String node) {
         INDEXED,
         SLEEPING,
         COLD,
+        /** Logged writes that have read a cold value. */
+        DERIVED,
         TOPIC
     }
 
@@ -69,7 +71,7 @@ record Contents(LocalCluster cluster, String node) {
     private Client client(Part part) {
         return switch (part) {
             case SLEEPING -> Client.open(node, cluster.resp(node), 2, "default", "sleeping");
-            case COLD -> Client.open(node, cluster.resp(node), 2, "default", "cold");
+            case COLD, DERIVED -> Client.open(node, cluster.resp(node), 2, "default", "cold");
             default ->
                 Client.open(
                         node,
@@ -87,7 +89,14 @@ record Contents(LocalCluster cluster, String node) {
                 write(part, 1, _ -> "FT.CREATE i PREFIX 1 INDEXED: SCHEMA n NUMERIC");
                 write(part, KEYS, i -> "HSET %s n %d v %s".formatted(keyOf(part, i), i, valueOf(part, i)));
             }
+            case DERIVED -> {
+                String script = "\"return redis.call('GET', 'COLD:0') and redis.call('SET', KEYS[1], ARGV[1])\"";
+                write(part, KEYS, i -> "EVAL " + script + " 1 " + keyOf(part, i) + " " + valueOf(part, i));
+            }
             default -> write(part, KEYS, i -> "SET " + keyOf(part, i) + " " + valueOf(part, i));
+        }
+        if (part == Part.LOGGED) {
+            write(Part.DERIVED);
         }
     }
 

@@ -37,6 +37,7 @@ enum FileKind {
     RETAINED_SNAPSHOT("@retained/snapshot_\\d+/(keyspace|seal|__raft_snapshot_meta)"),
     SLEEP_FILE("@sleeping/db-[^/]+", Part.SLEEPING),
     COLD_FILE("@cold/cold-[^/]+", Part.COLD),
+    REPLAY_COPIES("@replay/copies-\\d+"),
     TOPIC_SEGMENT("@topics/db-[^/]+\\.log", Part.TOPIC),
     TOPIC_EXTENTS("@topics/extents", Part.TOPIC);
 
