@@ -349,6 +349,12 @@
         <artifactId>assertj-core</artifactId>
         <version>3.27.7</version>
       </dependency>
+      <!-- Jazzer: coverage-guided fuzzing of the parsers. -->
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>0.30.0</version>
+      </dependency>
       <!-- Jedis: a real Redis client for the tests. -->
       <dependency>
         <groupId>redis.clients</groupId>

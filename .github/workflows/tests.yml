@@ -28,7 +28,7 @@ jobs:
         # The parts of the long suite, as in build/dev; TestCommandTest compares the two lists. The short suite has none.
         part: >-
           ${{ fromJSON((inputs.suite == 'long' || github.event_name == 'schedule')
-          && '["store", "demo", "cluster", "kafka", "services", "tools", "console", "cold", "drills", "upgrade", "chaos-modes", "chaos", "simulation", "core"]'
+          && '["store", "demo", "cluster", "kafka", "services", "tools", "console", "cold", "drills", "upgrade", "chaos-modes", "chaos", "simulation", "fuzz", "core"]'
           || '[""]') }}
     env:
       PART: ${{ matrix.part }}
@@ -89,6 +89,7 @@ jobs:
             control-plane/console/target/demo/output.log
             control-plane/console/target/demo/data/demo.log
             simulation/target/runs
+            core/index/target/fuzz/*/*.*
             chaos-tests/target/chaos/*/*.log
             chaos-tests/target/chaos/*/report.txt
             chaos-tests/target/chaos/*/*.jsonl
